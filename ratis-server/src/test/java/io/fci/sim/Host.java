@@ -7,7 +7,6 @@ import io.fci.core.state.NodeName;
 import io.fci.guard.executor.GuardExecutor;
 import io.fci.guard.executor.ownership.EpochTable;
 import io.fci.guard.executor.ownership.StopSteps;
-import io.fci.guard.lease.LauncherDeadlines;
 import io.fci.guard.lease.Walls;
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.Profile;
@@ -48,7 +47,8 @@ public final class Host {
     private int boots;
     private int guards;
     private long daemonPause = 200 * Timeline.MILLI;
-    private long guardPause;
+    private LauncherModel.RestartDelay restartDelay = new LauncherModel.RestartDelay();
+    private long guardStartedAt;
     private Optional<LauncherTwin> deadlines = Optional.empty();
     private long leaseEnd;
     private boolean watchesReaction;
@@ -211,8 +211,13 @@ public final class Host {
         keepAddresses();
     }
 
-    private void launch() {
+    private void newLauncher() {
         launcher = life();
+        restartDelay = new LauncherModel.RestartDelay();
+    }
+
+    private void launch() {
+        newLauncher();
         launcher.after("loop", world.dice.between(Timeline.MILLI, 50 * Timeline.MILLI), this::startGuard);
     }
 
@@ -418,6 +423,7 @@ public final class Host {
 
     /// The guard cleans first, says who it is afterwards.
     private void startGuard() {
+        guardStartedAt = steered.now();
         kernel.killAll();
         kernel.thawNode();
         run.suspendable.clear();
@@ -447,7 +453,7 @@ public final class Host {
             } else {
                 world.note(this + ": its new guard cannot stop what was left, and exits");
                 alive.die();
-                launcher.after("loop", Timeline.SECOND, this::startGuard);
+                restartGuard();
             }
         });
     }
@@ -477,10 +483,13 @@ public final class Host {
         daemon().ifPresent(DaemonTwin::guardIsGone);
         launcher.after("loop", world.dice.delay(Timeline.MILLI, 5 * Timeline.MILLI), () -> {
             kernel.killAll();
-            long pause = guardPause;
-            guardPause = Math.min(5 * Timeline.SECOND, Math.max(200 * Timeline.MILLI, pause * 2));
-            launcher.after("loop", pause, this::startGuard);
+            restartGuard();
         });
+    }
+
+    private void restartGuard() {
+        long millis = restartDelay.nextMillis((steered.now() - guardStartedAt) / Timeline.SECOND);
+        launcher.after("loop", millis * Timeline.MILLI, this::startGuard);
     }
 
     /// What could not be ended within its bound: the guard dies, and the launcher ends it, or else the watchdog the machine.
@@ -522,7 +531,7 @@ public final class Host {
         guard = Optional.empty();
         daemon().ifPresent(DaemonTwin::guardIsGone);
         later(world.extras.between(100 * Timeline.MILLI, 8 * Timeline.SECOND), () -> {
-            launcher = life();
+            newLauncher();
             kernel.killAll();
             startGuard();
         });
@@ -538,7 +547,7 @@ public final class Host {
         var unwatched = guard().get();
         later(world.dice.between(Timeline.MILLI, Timeline.SECOND), unwatched::unwatched);
         later(world.dice.between(100 * Timeline.MILLI, 3 * Timeline.SECOND), () -> {
-            launcher = life();
+            newLauncher();
             guard().ifPresentOrElse(this::giveUp, () -> {
                 kernel.killAll();
                 startGuard();
@@ -617,18 +626,6 @@ public final class Host {
 
     // ---- the walls behind the guard
 
-    /// The launcher reads the steered clock.
-    void endAt(long nanos) {
-        long left = nanos - leaseClock().now();
-        long now = steered.now();
-        var times = LauncherDeadlines.of(now, left, profile.reactionNanos());
-        long unslewed = (now + left) / LauncherTwin.HUNDREDTH;
-        leaseEndsAt(nanos);
-        deadlines.orElseThrow().deadline(world.keeps(Rule.A_SLOW_LAUNCHER_ENDS_IN_TIME)
-                ? times
-                : new LauncherDeadlines(unslewed, unslewed, unslewed + times.window(), times.window()));
-    }
-
     /// The launcher's watch over the newest guard.
     LauncherTwin launcherTwin() {
         return deadlines.orElseThrow();
@@ -655,18 +652,6 @@ public final class Host {
                 watchReaction();
             }
         });
-    }
-
-    void verifyingFreeze() {
-        deadlines.orElseThrow().verifyingFreeze();
-    }
-
-    void freezeVerified() {
-        deadlines.orElseThrow().freezeVerified();
-    }
-
-    void nothingHeld() {
-        deadlines.orElseThrow().nothingHeld();
     }
 
     /// By how much the last deadline that a guard of this machine has named is over.

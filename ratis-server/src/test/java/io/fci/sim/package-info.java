@@ -11,6 +11,9 @@
 /// its successor has started, apart from the two exceptions (`docs/ownership.md`). Some runs begin with a fault that
 /// must end nothing, such as a common pause or a short clock stop. io_uring, systemd and lease files are not modelled.
 ///
+/// The launcher is `LauncherModel`, which `LauncherReplayTest` compares with the script. It gets its deadlines from the
+/// real `DeadlineRelay`.
+///
 /// Three runs in seven use a special `Outfit`: fencing devices that hang or lie, and manual power-off; watchdogs and
 /// unkillable processes; or drains, actions on single resources and duplicated reports.
 ///
