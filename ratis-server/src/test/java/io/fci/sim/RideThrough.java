@@ -2,6 +2,7 @@ package io.fci.sim;
 
 import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.state.Group;
+import io.fci.core.state.GroupRequirement;
 import io.fci.core.state.State;
 import io.fci.core.state.SuspensionTerms;
 import io.fci.guard.protocol.Steering;
@@ -51,7 +52,8 @@ record RideThrough(World world) {
     private void survive(String what, long leastLimit, long aftermath, LongSupplier fault) {
         var before = world.log.newest();
         var processes = world.hosts().stream().flatMap(host -> host.kernel.processes().stream())
-                .filter(process -> !process.completes() && limitNanos(before, process.of) >= leastLimit).toList();
+                .filter(process -> !process.completes() && limitNanos(before, process.of) >= leastLimit)
+                .filter(process -> !followsStandby(before, process.of)).toList();
         Run.pass(world, world.time.now() + fault.getAsLong() + aftermath);
         for (var process : processes) {
             var owner = world.log.newest().group(process.of.group()).flatMap(Group::owner)
@@ -64,6 +66,12 @@ record RideThrough(World world) {
         if (!processes.isEmpty()) {
             world.oracle.suspension.count("faults ridden through");
         }
+    }
+
+    /// A pause within a long lease can exceed `standby_timeout`. The standby is then dropped, and such a group moves.
+    private static boolean followsStandby(State state, EpochKey of) {
+        return state.group(of.group()).orElseThrow().spec().requires()
+                .contains(new GroupRequirement.OnlineGroup(Database.GROUP, GroupRequirement.Where.STANDBY));
     }
 
     private static long limitNanos(State state, EpochKey of) {
