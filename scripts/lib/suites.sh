@@ -9,8 +9,10 @@ plan_rotation() {
   local base
   base=$(change_base) || return
   rm -rf target/rotation && mkdir -p target/rotation || return
-  git diff --name-only --no-renames "$base" -- ':!*/package-info.java' > target/rotation/changed || return
-  echo "always running the end-to-end classes for the changes since ${base:0:8}, and others while there is time"
+  # A file that has only moved is unchanged.
+  git diff --name-only --find-renames=100% --diff-filter=r "$base" -- ':!*/package-info.java' \
+    > target/rotation/changed || return
+  echo "running the safety set, then the classes for the changes since ${base:0:8}, and others while there is time"
   short_options=("-Drotation.start=${FCI_CI_START:-$(date +%s)}" "-Drotation.commit=$(git rev-parse HEAD)"
     -Drotation "-Dsafety.case=owner-leads-crash,launcher-killed,owner-mute,owner-deaf"
     -Dgenerated.minutes=3 -Dagents.faults=4)
@@ -28,12 +30,16 @@ change_base() {
 
 need_suites() {
   need ip:iproute2 nft:nftables jq:jq dig:bind9-dnsutils curl:curl socat:socat ping:iputils-ping named:bind9 \
-    nginx:nginx-light redis-server:redis-server keepalived:keepalived ocf-tester:resource-agents psql:postgresql-client \
+    nginx:nginx-light keepalived:keepalived ocf-tester:resource-agents \
     mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs mkfs.btrfs:btrfs-progs losetup:mount fuser:psmisc modprobe:kmod \
     mmdebstrap:mmdebstrap strace:strace bindfs:bindfs chromium:chromium chromedriver:chromium-driver \
     dnsmasq:dnsmasq-base unbound:unbound ansible-playbook:ansible-core bird:bird2 haproxy:haproxy \
     mkdocs:mkdocs || return
-  need_prometheus || return
+  need_prometheus && need_databases
+}
+
+need_databases() {
+  need redis-server:redis-server psql:postgresql-client || return
   # The server's programs are not on the path.
   ls /usr/lib/postgresql/*/bin/postgres > /dev/null 2>&1 || need postgres:postgresql
 }

@@ -1,9 +1,13 @@
 #!/usr/bin/env python3
-"""Adds up the test reports of all modules. Usage: totals.py MAVEN-STATUS REQUIRE-ALL (1: a skipped test is a failure)"""
+"""Adds up the test reports of all modules."""
+import argparse
 import glob
 import os
+import re
 import sys
 import xml.etree.ElementTree as xml
+from collections import Counter
+from pathlib import Path
 
 
 def reason(skip):
@@ -34,27 +38,70 @@ def report_left_out() -> set[str]:
     return set(kinds)
 
 
-def main(maven_status, require_all):
-    run = failed = skipped = 0
+def count_reports() -> tuple[Counter[str], set[str]]:
+    """The tests of the last Maven run by result, and the classes that ran without skipping a test."""
+    counts: Counter[str] = Counter()
+    ran, skipping = set(), set()
     left_out = report_left_out()
     for kind in ("surefire", "failsafe"):
         for report in sorted(glob.glob(f"*/target/{kind}-reports/TEST-*.xml")):
             for case in xml.parse(report).getroot().iter("testcase"):
-                if case.get("classname") in left_out:
+                name = case.get("classname", "")
+                if name in left_out:
                     continue
-                run += 1
-                failed += report_failure(case)
+                ran.add(name)
                 skip = case.find("skipped")
                 if skip is not None:
-                    skipped += 1
-                    print(f"skipped {case.get('classname')}.{case.get('name')}: {reason(skip)}")
-    if maven_status != "0" and not failed:
+                    skipping.add(name)
+                    print(f"skipped {name}.{case.get('name')}: {reason(skip)}")
+                counts["failed" if report_failure(case) else "passed" if skip is None else "skipped"] += 1
+    return counts, {name.split(".")[-1] for name in ran - skipping}
+
+
+def count_record(directory: Path) -> tuple[Counter[str], set[str]]:
+    """The tests of all parts of a resumed run by result, and the classes without a result. See ResultLog.java."""
+    lines = re.findall(r"^(\S+) (\S+) ([A-Z]+) (\d+) (\d+) (\d+) \d+s$", (directory / "results").read_text(), re.M)
+    ever_failed = {line[:2] for line in lines if line[2] == "FAILED"}
+    counts: Counter[str] = Counter()
+    pending = set()
+    for name, engine, state, passed, failed, skipped in sorted({line[:2]: line for line in lines}.values()):
+        counts.update(passed=int(passed), failed=int(failed), skipped=int(skipped))
+        if state == "PENDING":
+            pending.add(name.split(".")[-1])
+        elif state == "FAILED":
+            print(f"FAILED {name}: see {directory}/failures; repeat it with ./scripts/test --all --only {name}")
+        elif (name, engine) in ever_failed:
+            print(f"UNSTABLE {name}: it failed earlier on the same sources; see {directory}/failures")
+    return counts, pending
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("maven_status")
+    parser.add_argument("require_all", help="1: a skipped test is a failure")
+    parser.add_argument("--required", type=Path, help="a file with the classes that must have run")
+    parser.add_argument("--record", type=Path, help="the directory of a recorded run")
+    options = parser.parse_args()
+
+    counts, complete = count_reports()
+    missing: set[str] = set()
+    failed_now = counts["failed"]
+    if options.record:
+        counts, missing = count_record(options.record)
+        # A failure counts even if it could not be recorded.
+        counts["failed"] = max(counts["failed"], failed_now)
+    if options.required:
+        missing |= set(re.findall(r"^\w+", options.required.read_text(), re.M)) - complete
+    if missing:
+        print(f"NOT RUN to the end, which fails this run: {' '.join(sorted(missing))}")
+    if options.maven_status != "0" and not failed_now:
         print("the build failed outside the tests: see above")
-    if require_all == "1" and skipped:
+    refused_skips = options.require_all == "1" and counts["skipped"] > 0
+    if refused_skips:
         print("a skipped test counts as failed here (FCI_REQUIRE_ROOT=1)")
-    print(f"{run - failed - skipped} passed, {failed} failed, {skipped} skipped")
+    print(f"{counts['passed']} passed, {counts['failed']} failed, {counts['skipped']} skipped")
     # No test at all is not a success: the reports may be somewhere else.
-    return 1 if failed or run == 0 or require_all == "1" and skipped else 0
+    return 1 if counts["failed"] or missing or refused_skips or not any(counts.values()) else 0
 
 
-sys.exit(main(*sys.argv[1:]))
+sys.exit(main())

@@ -63,6 +63,10 @@ public final class DebianMachines implements AutoCloseable {
         var machines = new DebianMachines(Stream.concat(IntStream.rangeClosed(1, count).mapToObj(i -> "n" + i),
                 remote ? Stream.of(REMOTE) : Stream.empty()).toList());
         try {
+            if (Files.exists(DIRECTORY.resolve("nodes"))) {
+                // A killed run has left its machines.
+                lab(LIMIT, "down").orFail();
+            }
             lab(Map.of("FCI_DEBIAN_SUITE", suite), LONG, "up", machines.nodes.toArray(String[]::new)).orFail();
             Files.copy(packageFile(), PACKAGES.resolve("fci.deb"));
             return machines;

@@ -20,7 +20,7 @@ public final class Replay implements AroundPropertyHook {
         Optional.ofNullable(System.getProperty("fci.seed")).ifPresent(context.attributes()::setSeed);
         var result = property.execute();
         if (result.status() == PropertyExecutionResult.Status.FAILED) {
-            result.seed().ifPresent(seed -> System.out.println("replay: ./scripts/dev test -Dtest="
+            result.seed().ifPresent(seed -> System.out.println("replay: ./scripts/test --only "
                     + context.containerClass().getSimpleName() + "#" + context.targetMethod().getName() + " -Dfci.seed="
                     + seed));
         }

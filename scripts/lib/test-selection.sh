@@ -1,0 +1,38 @@
+# shellcheck shell=bash disable=SC2034
+# Sourced by scripts/test, in the repository's root. Chooses tests by name, or by the results of earlier runs.
+
+# select_tests CLASS[#METHOD],...: sets selection, which are Maven's options, and the comma-separated modules.
+select_tests() {
+  local names name class files unit='' end_to_end=''
+  modules=''
+  IFS=, read -ra names <<< "$1"
+  for name in "${names[@]}"; do
+    class=${name%%#*}
+    files=$(find -- */src/test/java -path "*/${class//.//}.java")
+    [ -n "$files" ] || { echo "test: there is no test class '$class'" >&2 && return 1; }
+    modules+=,$(cut -d / -f 1 <<< "$files" | sort -u | paste -sd ,)
+    case $class in *IT) end_to_end+=,$name ;; *) unit+=,$name ;; esac
+  done
+  # An empty list would select every test.
+  selection=(-pl "${modules#,}" -am "-Dtest=None$unit" "-Dit.test=None$end_to_end"
+    -Dsurefire.failIfNoSpecifiedTests=false)
+  [ -n "$end_to_end" ] || labs=no
+}
+
+# Identifies the sources as they are now, with uncommitted changes and new files.
+source_tree() (
+  directory=$(mktemp -d) || exit
+  trap 'rm -rf "$directory"' EXIT
+  export GIT_INDEX_FILE=$directory/index
+  git read-tree HEAD && git add --all && git write-tree
+)
+
+# open_record [MAVEN OPTIONS]: sets tree, and the directory record.
+# Options can change what a class tests, so they are part of its name.
+open_record() {
+  tree=$(source_tree) || { echo "test: --all needs a git checkout" >&2 && return 1; }
+  record=$PWD/target/results/${tree:0:12}
+  [ $# = 0 ] || record+=-$(printf '%s\n' "$@" | sha256sum | cut -c 1-8)
+  mkdir -p "$record" && touch "$record/results" || return
+  echo "recording each class's result in ${record#"$PWD"/}; repeat this command to resume after an interruption"
+}
