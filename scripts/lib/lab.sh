@@ -50,11 +50,22 @@ now() {
 # until_deadline SECONDS COMMAND...: asked every $every seconds. Who waits for programs to start must leave them the processor.
 every=0.05
 until_deadline() {
-  local end=$(($(now) + $1 * 1000))
+  local end=$(($(now) + $1 * 1000 * ${FCI_TIMEOUT_SCALE:-1}))
   shift
   until "$@"; do
     [ "$(now)" -lt "$end" ] || return 1
     sleep "$every"
+  done
+}
+
+# keep_logs DIRECTORY PATTERN...: copies what matches below DIRECTORY to FCI_KEEP_LOGS, if that is set.
+keep_logs() {
+  [ -n "${FCI_KEEP_LOGS:-}" ] && [ -d "$1" ] || return 0
+  local pattern
+  mkdir -p "${kept_logs:=$FCI_KEEP_LOGS/lab-$(date -u +%H%M%S)-$$}"
+  for pattern in "${@:2}"; do
+    (cd "$1" && compgen -G "$pattern" | xargs -rd '\n' timeout 60 cp -r --parents --sparse=always -t "$kept_logs") \
+      || echo "${0##*/}: cannot keep $1/$pattern" >&2
   done
 }
 

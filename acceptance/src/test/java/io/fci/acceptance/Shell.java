@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Runs a command to its end, with a limit on its time. Output goes through files: a daemon that inherits a pipe would keep it open.
@@ -45,6 +46,8 @@ public final class Shell {
         var builder = new ProcessBuilder(command).redirectInput(Path.of("/dev/null").toFile())
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile());
+        Optional.ofNullable(System.getProperty(LabEvidence.DIRECTORY_PROPERTY))
+                .ifPresent(directory -> builder.environment().put("FCI_KEEP_LOGS", directory));
         builder.environment().putAll(environment);
         long begin = System.nanoTime();
         var process = builder.start();

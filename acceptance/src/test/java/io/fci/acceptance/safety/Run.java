@@ -9,10 +9,7 @@ import io.fci.acceptance.Lab;
 import io.fci.acceptance.Measured;
 import io.fci.acceptance.Places;
 import io.fci.acceptance.Seen;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -178,19 +175,6 @@ final class Run implements AutoCloseable {
             nodes.put(lab.hardwareAddress(node), node);
         }
         return nodes;
-    }
-
-    /// What the nodes said goes with the lab; after a failure it is wanted.
-    void keepLogs(String name) {
-        for (var node : lab.plan.nodes()) {
-            try {
-                Files.createDirectories(recordings.resolve(name));
-                Files.copy(lab.log(node), recordings.resolve(name).resolve(node + ".log"),
-                        StandardCopyOption.REPLACE_EXISTING);
-            } catch (IOException e) {
-                System.out.println("SAFETY the log of " + node + " is lost: " + e);
-            }
-        }
     }
 
     @Override
