@@ -20,10 +20,19 @@ final class RotationPlan {
 
     private static final String TABLE = "/end-to-end-classes.txt";
 
+    /// These run first, and however late it is.
+    static final List<String> SAFETY_SET = lines("/safety-set.txt");
+
     /// @param paths a changed file requires the class if its path contains one of them
     record Entry(String name, Duration duration, List<String> paths) {
         boolean covers(String file) {
-            return file.endsWith("/" + name + ".java") || paths.stream().anyMatch(file::contains);
+            return file.endsWith("/" + name + ".java") || paths.stream().anyMatch(path -> matches(path, file));
+        }
+
+        /// Subpackages do not match, so that no pattern can claim a new package unnoticed.
+        static boolean matches(String path, String file) {
+            int start = file.lastIndexOf(path);
+            return start >= 0 && !(file.contains("/src/main/java/") && file.indexOf('/', start + path.length()) >= 0);
         }
     }
 
@@ -34,16 +43,21 @@ final class RotationPlan {
         this.changedFiles = changedFiles;
         this.order = new ArrayList<>(entries);
         Collections.shuffle(order, new Random(commit.hashCode()));
-        order.sort(Comparator.comparing(entry -> !isRequired(entry)));
+        order.sort(Comparator.comparing((Entry entry) -> !SAFETY_SET.contains(entry.name()))
+                .thenComparing(entry -> !isRequired(entry)));
     }
 
     static List<Entry> table() {
-        try (var in = RotationPlan.class.getResourceAsStream(TABLE)) {
+        return lines(TABLE).stream().map(line -> List.of(line.split(" +", 0)))
+                .map(words -> new Entry(words.get(0), Duration.ofSeconds(Long.parseLong(words.get(1))),
+                        words.subList(2, words.size())))
+                .toList();
+    }
+
+    private static List<String> lines(String resource) {
+        try (var in = RotationPlan.class.getResourceAsStream(resource)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines()
-                    .filter(line -> !line.isBlank() && !line.startsWith("#")).map(line -> List.of(line.split(" +", 0)))
-                    .map(words -> new Entry(words.get(0), Duration.ofSeconds(Long.parseLong(words.get(1))),
-                            words.subList(2, words.size())))
-                    .toList();
+                    .filter(line -> !line.isBlank() && !line.startsWith("#")).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -58,6 +72,9 @@ final class RotationPlan {
     }
 
     boolean mayStart(String name, Duration elapsed) {
+        if (SAFETY_SET.contains(name)) {
+            return true;
+        }
         return elapsed.compareTo(LAST_START) <= 0
                 && elapsed.plus(entry(name).duration()).compareTo(isRequired(name) ? LAST_END : TARGET) <= 0;
     }

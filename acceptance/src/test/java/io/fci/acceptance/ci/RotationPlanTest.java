@@ -1,7 +1,9 @@
 package io.fci.acceptance.ci;
 
+import static io.fci.acceptance.ci.RotationPlan.SAFETY_SET;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.platform.commons.support.AnnotationSupport.findRepeatableAnnotations;
 
 import io.fci.acceptance.ci.RotationPlan.Entry;
 import java.io.IOException;
@@ -10,7 +12,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 class RotationPlanTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
@@ -37,22 +42,58 @@ class RotationPlanTest {
     }
 
     @Test
-    void everyClassComesFirstForSomeCommit() {
-        var table = RotationPlan.table();
-        var plans = IntStream.range(0, 2_000).mapToObj(i -> new RotationPlan(table, List.of(), "commit" + i)).toList();
-        assertThat(table).allMatch(entry -> plans.stream().anyMatch(plan -> plan.position(entry.name()) == 0));
+    void theSafetySetComesFirstAndIsNeverLeftOut() {
+        assertThat(SAFETY_SET).contains("OwnershipIT", "SafetyIT", "StallsIT", "UpgradeIT", "ReplicatedUpgradeIT",
+                "RandomDatabaseFaultsIT");
+        var plan = new RotationPlan(RotationPlan.table(), List.of("io/fci/guard/mount/Disk.java"), "c0ffee");
+        assertThat(SAFETY_SET).allMatch(name -> plan.position(name) < SAFETY_SET.size())
+                .allMatch(name -> plan.mayStart(name, ofMinutes(89)));
     }
 
     @Test
-    void theTableListsEveryClassAndCoversEveryPackage() throws IOException {
+    void everyOtherClassFollowsTheSafetySetForSomeCommit() {
         var table = RotationPlan.table();
-        assertThat(table.stream().map(entry -> entry.name() + ".java")).containsExactlyInAnyOrderElementsOf(
-                files("acceptance/src/test/java").stream().map(file -> file.substring(file.lastIndexOf('/') + 1))
-                        .filter(name -> name.endsWith("IT.java")).toList());
-        var sources = files("fci-cli/src/main", "fci-client/src/main", "fci-guard/src/main", "fci-testkit/src/main",
-                "proto/src/main", "ratis-server/src/main/java");
-        assertThat(sources.stream().filter(file -> !file.endsWith("/package-info.java") && !file.contains("/resources/")
-                && table.stream().noneMatch(entry -> entry.covers(file)))).as("files without a class").isEmpty();
+        var plans = IntStream.range(0, 2_000).mapToObj(i -> new RotationPlan(table, List.of(), "commit" + i)).toList();
+        assertThat(table).map(Entry::name).filteredOn(name -> !SAFETY_SET.contains(name))
+                .allMatch(name -> plans.stream().anyMatch(plan -> plan.position(name) == SAFETY_SET.size()));
+    }
+
+    @Test
+    void theTableListsEveryClass() throws IOException {
+        assertThat(RotationPlan.table()).map(Entry::name)
+                .containsExactlyInAnyOrderElementsOf(endToEndClasses().map(Class::getSimpleName).toList());
+    }
+
+    @Test
+    void aClassThatCiRunsCoversEachSourceFile() throws IOException {
+        var inCi = endToEndClasses().filter(type -> findRepeatableAnnotations(type, Tag.class).stream()
+                .noneMatch(tag -> tag.value().equals("full"))).map(Class::getSimpleName).toList();
+        var table = RotationPlan.table().stream().filter(entry -> inCi.contains(entry.name())).toList();
+        assertThat(productSources()).isNotEmpty()
+                .filteredOn(file -> table.stream().noneMatch(entry -> entry.covers(file))).isEmpty();
+    }
+
+    @Test
+    void noPatternCoversANewPackage() throws IOException {
+        var table = RotationPlan.table();
+        assertThat(productSources().filter(file -> file.endsWith(".java"))
+                .map(file -> Path.of(file).resolveSibling("added/Added.java").toString()).distinct()).isNotEmpty()
+                .noneMatch(file -> table.stream().anyMatch(entry -> entry.covers(file)));
+    }
+
+    private static Stream<Class<?>> endToEndClasses() throws IOException {
+        return files("acceptance/src/test/java").stream().filter(file -> file.endsWith("IT.java"))
+                .map(file -> file.replaceFirst(".*/java/(.*)\\.java", "$1").replace('/', '.'))
+                .map(name -> ReflectionSupport.tryToLoadClass(name).getOrThrow(IllegalStateException::new));
+    }
+
+    private static Stream<String> productSources() throws IOException {
+        try (var modules = Files.list(ROOT)) {
+            return files(modules.filter(module -> !module.endsWith("test-support"))
+                    .map(module -> module.resolve("src/main")).filter(Files::isDirectory).map(Path::toString)
+                    .toArray(String[]::new)).stream()
+                    .filter(file -> !file.endsWith("/package-info.java") && !file.contains("/resources/"));
+        }
     }
 
     private static List<String> files(String... directories) throws IOException {
