@@ -1,5 +1,6 @@
 package io.fci.acceptance;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -59,7 +60,7 @@ final class EmulatedMachine implements AutoCloseable {
 
     private String answer(String subject) throws InterruptedException {
         var output = new StringBuilder();
-        long end = System.nanoTime() + LIMIT.toNanos();
+        long end = System.nanoTime() + scaled(LIMIT.toNanos());
         while (true) {
             var line = console.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
             assertThat(line).as("the answer to %s; so far: %s", subject, output).isNotNull();

@@ -1,5 +1,7 @@
 package io.fci.acceptance;
 
+import static io.fci.testing.TestTimeouts.scaled;
+
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -13,14 +15,14 @@ public final class Eventually {
 
     /// Looks until the value is as it should be. The deadline is for failures only; a passing test does not depend on it.
     public static <T> T eventually(String what, Duration limit, Supplier<T> look, Predicate<? super T> good) {
-        long end = System.nanoTime() + limit.toNanos();
+        long end = System.nanoTime() + scaled(limit.toNanos());
         while (true) {
             T seen = look.get();
             if (good.test(seen)) {
                 return seen;
             }
             if (System.nanoTime() - end >= 0) {
-                throw new AssertionError("not within " + limit + ": " + what + "; last seen: " + seen);
+                throw new AssertionError("not within " + scaled(limit) + ": " + what + "; last seen: " + seen);
             }
             LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
         }

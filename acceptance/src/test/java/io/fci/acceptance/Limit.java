@@ -1,5 +1,7 @@
 package io.fci.acceptance;
 
+import static io.fci.testing.TestTimeouts.scaled;
+
 import java.time.Duration;
 
 /// Ends a process, and what it started, when its time is over: nothing else ends the reading of a pipe.
@@ -9,7 +11,7 @@ final class Limit implements AutoCloseable {
     Limit(Process process, Duration time) {
         thread = Thread.ofVirtual().start(() -> {
             try {
-                Thread.sleep(time);
+                Thread.sleep(scaled(time));
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
             } catch (InterruptedException e) {

@@ -1,5 +1,7 @@
 package io.fci.acceptance;
 
+import static io.fci.testing.TestTimeouts.scaled;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -53,14 +55,14 @@ public final class Shell {
         var process = builder.start();
         if (!ended(process, limit)) {
             destroy(process);
-            throw new AssertionError("no end of " + command + " after " + limit + "\n" + text(out) + text(err));
+            throw new AssertionError("no end of " + command + " after " + scaled(limit) + "\n" + text(out) + text(err));
         }
         return new Ran(command, process.exitValue(), text(out), text(err), Duration.ofNanos(System.nanoTime() - begin));
     }
 
     public static boolean ended(Process process, Duration limit) {
         try {
-            return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return process.waitFor(scaled(limit).toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             destroy(process);

@@ -4,6 +4,7 @@ import static io.fci.client.ScriptedNode.answer;
 import static io.fci.client.ScriptedNode.header;
 import static io.fci.client.ScriptedNode.refuse;
 import static io.fci.client.ScriptedNode.status;
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -98,7 +99,7 @@ class GroupsTest extends TwoNodes {
     void aStatusThatContradictsItsDetailsStillEndsTheCall() {
         // A proxy that maps status codes forwards the node's details unchanged.
         one.onUpdate(refuse(Status.INTERNAL.withDescription("mapped").asRuntimeException(MISMATCH.getTrailers())));
-        assertThat(failureOf(client.async().groups().update(read("1")).orTimeout(20, TimeUnit.SECONDS)))
+        assertThat(failureOf(client.async().groups().update(read("1")).orTimeout(scaled(20), TimeUnit.SECONDS)))
                 .isInstanceOf(MaybeDoneException.class).hasMessageContaining("mapped");
     }
 

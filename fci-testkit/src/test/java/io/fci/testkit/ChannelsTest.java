@@ -1,5 +1,6 @@
 package io.fci.testkit;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -40,7 +41,7 @@ class ChannelsTest {
         health.setStatus(Long.toString(context.epoch()), ServingStatus.SERVING);
         var server = NettyServerBuilder.forAddress(context.address(9000)).addService(health.getHealthService()).build()
                 .start();
-        return () -> assertThat(server.shutdownNow().awaitTermination(30, TimeUnit.SECONDS)).isTrue();
+        return () -> assertThat(server.shutdownNow().awaitTermination(scaled(30), TimeUnit.SECONDS)).isTrue();
     }
 
     private static void start(TestCluster cluster, FailoverInstance group) {
@@ -54,7 +55,8 @@ class ChannelsTest {
 
     /// Retries, because the channel learns of a new owner a moment after the test does.
     private static void assertReaches(Channel channel, Owner owner) {
-        var health = HealthGrpc.newBlockingStub(channel).withWaitForReady().withDeadlineAfter(30, TimeUnit.SECONDS);
+        var health = HealthGrpc.newBlockingStub(channel).withWaitForReady().withDeadlineAfter(scaled(30),
+                TimeUnit.SECONDS);
         var request = HealthCheckRequest.newBuilder().setService(Long.toString(owner.epoch())).build();
         while (true) {
             try {
@@ -154,7 +156,7 @@ class ChannelsTest {
         assertThatIllegalArgumentException().isThrownBy(() -> cluster.channel("fci:///orders"))
                 .withMessageContaining("port");
         assertThatThrownBy(() -> HealthGrpc.newBlockingStub(cluster.channel("fci:///unknown:9000"))
-                .withDeadlineAfter(30, TimeUnit.SECONDS).check(HealthCheckRequest.getDefaultInstance()))
+                .withDeadlineAfter(scaled(30), TimeUnit.SECONDS).check(HealthCheckRequest.getDefaultInstance()))
                 .isInstanceOf(StatusRuntimeException.class).hasMessageContaining("unknown");
     }
 }

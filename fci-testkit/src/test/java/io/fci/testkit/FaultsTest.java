@@ -1,5 +1,6 @@
 package io.fci.testkit;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -50,7 +51,7 @@ class FaultsTest {
         cluster.crash("n1");
 
         assertThat(first.lease().remaining()).isZero();
-        assertThat(lost.await(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(lost.await(scaled(30), TimeUnit.SECONDS)).isTrue();
         assertThat(cluster.awaitOnline("orders")).isEqualTo(new Owner("n2", service.nextRun().lease().epoch()));
         assertThat(service.history).containsExactly("start n1", "stop n1", "start n2");
         assertThat(fci.events().list(_ -> {})).filteredOn(event -> event.getReason().equals("NODE_LOST"))
@@ -133,7 +134,7 @@ class FaultsTest {
         assertThat(first.lease().remaining()).isZero();
         var channel = Grpc.newChannelBuilder(cluster.endpoint("n2"), InsecureChannelCredentials.create()).build();
         try {
-            var groups = GroupServiceGrpc.newBlockingStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS);
+            var groups = GroupServiceGrpc.newBlockingStub(channel).withDeadlineAfter(scaled(30), TimeUnit.SECONDS);
             var get = GetGroupRequest.newBuilder().setName("groups/orders");
             assertNoQuorum(() -> groups.getGroup(get.build()));
             assertNoQuorum(() -> groups.createGroup(CreateGroupRequest.newBuilder()

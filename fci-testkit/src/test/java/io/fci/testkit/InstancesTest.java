@@ -1,5 +1,6 @@
 package io.fci.testkit;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -137,7 +138,7 @@ class InstancesTest {
         cluster.register("orders", context -> {
             var instance = service.start(context);
             if (context.node().equals("n1")) {
-                assertThatThrownBy(() -> new CountDownLatch(1).await(30, TimeUnit.SECONDS))
+                assertThatThrownBy(() -> new CountDownLatch(1).await(scaled(30), TimeUnit.SECONDS))
                         .isInstanceOf(InterruptedException.class);
             }
             return instance;

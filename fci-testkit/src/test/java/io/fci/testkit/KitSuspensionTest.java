@@ -1,5 +1,6 @@
 package io.fci.testkit;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,7 +29,7 @@ class KitSuspensionTest {
         lease.onEnded(ended::countDown);
 
         cluster.suspend("n1");
-        assertThat(lost.await(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(lost.await(scaled(30), TimeUnit.SECONDS)).isTrue();
         assertThat(lease.remaining()).isZero();
         assertThat(fci.instances().checkOwnership("orders", lease.epoch()).left()).isZero();
 
@@ -40,7 +41,7 @@ class KitSuspensionTest {
 
         cluster.suspend("n1");
         cluster.crash("n1");
-        assertThat(ended.await(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(ended.await(scaled(30), TimeUnit.SECONDS)).isTrue();
         assertThat(cluster.awaitOnline("orders").node()).isEqualTo("n2");
         assertThat(service.history).containsExactly("start n1", "stop n1", "start n2");
         assertThatThrownBy(() -> fci.instances().checkOwnership("orders", lease.epoch()))

@@ -1,5 +1,7 @@
 package io.fci.testkit;
 
+import static io.fci.testing.TestTimeouts.scaled;
+
 import io.fci.client.FailoverInstance;
 import io.fci.client.lease.Lease;
 import java.util.List;
@@ -36,7 +38,7 @@ final class Service implements InstanceFactory {
     }
 
     Run nextRun() throws InterruptedException {
-        var run = runs.poll(30, TimeUnit.SECONDS);
+        var run = runs.poll(scaled(30), TimeUnit.SECONDS);
         if (run == null) {
             throw new AssertionError("no instance started after " + history);
         }

@@ -1,5 +1,6 @@
 package io.fci.api;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -405,7 +406,7 @@ class AccessControlTest {
     }
 
     private Iterator<WatchResponse> watch(String caller) {
-        return WatchServiceGrpc.newBlockingStub(channel(caller)).withDeadlineAfter(60, TimeUnit.SECONDS)
+        return WatchServiceGrpc.newBlockingStub(channel(caller)).withDeadlineAfter(scaled(60), TimeUnit.SECONDS)
                 .watch(WatchRequest.newBuilder().addKinds(ObjectKind.OBJECT_KIND_GROUP)
                         .addKinds(ObjectKind.OBJECT_KIND_NODE)
                         .setBookmarkInterval(com.google.protobuf.Duration.newBuilder().setSeconds(3_600)).build());
@@ -430,7 +431,7 @@ class AccessControlTest {
                 end.complete(status.asRuntimeException(trailers));
             }
         }, new Metadata());
-        return end.orTimeout(60, TimeUnit.SECONDS);
+        return end.orTimeout(scaled(60), TimeUnit.SECONDS);
     }
 
     /// Sends no request, so that a call that is admitted ends with gRPC's own complaint and has no effect.

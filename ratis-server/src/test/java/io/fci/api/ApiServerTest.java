@@ -2,6 +2,7 @@ package io.fci.api;
 
 import static io.fci.api.TestNode.instance;
 import static io.fci.api.TestNode.reason;
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -310,7 +311,7 @@ class ApiServerTest {
         var waiting = CompletableFuture.supplyAsync(() -> operations.waitOperation(WaitOperationRequest.newBuilder()
                 .setName(operation).setTimeout(Duration.newBuilder().setSeconds(30)).build()));
         online("orders");
-        assertThat(waiting.get(10, TimeUnit.SECONDS).getOperation().getState())
+        assertThat(waiting.get(scaled(10), TimeUnit.SECONDS).getOperation().getState())
                 .isEqualTo(Operation.State.STATE_SUCCEEDED);
         assertThat(reason(
                 refused(() -> operations.waitOperation(WaitOperationRequest.newBuilder().setName("99").build()))))

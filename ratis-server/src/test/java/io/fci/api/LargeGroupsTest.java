@@ -1,5 +1,6 @@
 package io.fci.api;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -140,7 +141,7 @@ class LargeGroupsTest {
             var calls = new ExecutorCompletionService<CreateGroupResponse>(callers);
             try {
                 IntStream.rangeClosed(0, admitted).forEach(_ -> calls.submit(() -> groups.createGroup(request)));
-                assertThat(calls.poll(1, TimeUnit.MINUTES)).failsWithin(Duration.ZERO).withThrowableThat()
+                assertThat(calls.poll(scaled(1), TimeUnit.MINUTES)).failsWithin(Duration.ZERO).withThrowableThat()
                         .withMessageContaining("too many large requests");
             } finally {
                 released.complete(null);

@@ -1,5 +1,6 @@
 package io.fci.api;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -155,7 +156,7 @@ class MembershipCallsTest {
         count(N1, N2);
         assertThat(list().getHeader().getEndpointsDigest()).isNotZero().isEqualTo(digest);
 
-        var watch = WatchServiceGrpc.newBlockingStub(api.node.channel).withDeadlineAfter(60, TimeUnit.SECONDS)
+        var watch = WatchServiceGrpc.newBlockingStub(api.node.channel).withDeadlineAfter(scaled(60), TimeUnit.SECONDS)
                 .watch(WatchRequest.newBuilder().addKinds(ObjectKind.OBJECT_KIND_NODE).addNames("nodes/n3").build());
         assertThat(watch.next().getChanges(0).getObject().getNode().getStatus().getEnrolled()).isTrue();
         assertThat(watch.next().getChangesList()).as("the end of the snapshot").isEmpty();

@@ -1,5 +1,6 @@
 package io.fci.api;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -59,7 +60,7 @@ class SelectorCallsTest {
     }
 
     private Iterator<WatchResponse> watch(WatchRequest.Builder request) {
-        return WatchServiceGrpc.newBlockingStub(api.node.channel).withDeadlineAfter(60, TimeUnit.SECONDS)
+        return WatchServiceGrpc.newBlockingStub(api.node.channel).withDeadlineAfter(scaled(60), TimeUnit.SECONDS)
                 .watch(request.build());
     }
 

@@ -1,5 +1,6 @@
 package io.fci.api;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
@@ -43,7 +44,8 @@ class StandardServicesTest {
     @Test
     void reflectionHasThePublicServicesAndTheErrorTypes()
             throws InterruptedException, StatusException, InvalidProtocolBufferException {
-        var call = ServerReflectionGrpc.newBlockingV2Stub(api.node.channel).withDeadlineAfter(60, TimeUnit.SECONDS)
+        var call = ServerReflectionGrpc.newBlockingV2Stub(api.node.channel)
+                .withDeadlineAfter(scaled(60), TimeUnit.SECONDS)
                 .serverReflectionInfo();
         call.write(ServerReflectionRequest.newBuilder().setListServices("").build());
         assertThat(call.read().getListServicesResponse().getServiceList()).extracting(ServiceResponse::getName)
@@ -78,7 +80,7 @@ class StandardServicesTest {
 
     @Test
     void healthKnowsEachServiceByName() {
-        var health = HealthGrpc.newBlockingStub(api.node.channel).withDeadlineAfter(60, TimeUnit.SECONDS);
+        var health = HealthGrpc.newBlockingStub(api.node.channel).withDeadlineAfter(scaled(60), TimeUnit.SECONDS);
         for (var service : PUBLIC) {
             var statuses = health.watch(HealthCheckRequest.newBuilder().setService(service).build());
             var status = statuses.next().getStatus();
@@ -90,7 +92,8 @@ class StandardServicesTest {
     @Test
     @Tag("thorough")
     void allWatchesOfANodeOnOneConnectionLeaveRoomForCalls() {
-        var watches = WatchServiceGrpc.newBlockingStub(api.node.channel).withDeadlineAfter(60, TimeUnit.SECONDS);
+        var watches = WatchServiceGrpc.newBlockingStub(api.node.channel).withDeadlineAfter(scaled(60),
+                TimeUnit.SECONDS);
         for (int i = 0; i < 200; i++) {
             watches.watch(WatchRequest.getDefaultInstance()).next();
         }

@@ -1,5 +1,6 @@
 package io.fci.api;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.command.Command;
@@ -151,7 +152,8 @@ class SuspensionApiTest {
     void aWatchSeesAGroupsNewLimit() throws StartFailed {
         try (var api = cluster(4)) {
             api.call("CreateGroup", group(PROCESS));
-            var watch = WatchServiceGrpc.newBlockingStub(api.node.channel).withDeadlineAfter(60, TimeUnit.SECONDS)
+            var watch = WatchServiceGrpc.newBlockingStub(api.node.channel)
+                    .withDeadlineAfter(scaled(60), TimeUnit.SECONDS)
                     .watch(WatchRequest.newBuilder().addKinds(ObjectKind.OBJECT_KIND_GROUP).build());
             assertThat(nextLimit(watch)).isZero();
             api.call("UpdateSettings", THIRTY);

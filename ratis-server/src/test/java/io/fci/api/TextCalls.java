@@ -1,5 +1,7 @@
 package io.fci.api;
 
+import static io.fci.testing.TestTimeouts.scaled;
+
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.fci.consensus.FakeJournal;
@@ -60,7 +62,7 @@ final class TextCalls implements AutoCloseable {
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(method.getService().getFullName() + "/" + rpc).build();
         return ClientCalls.blockingUnaryCall(channel, descriptor,
-                CallOptions.DEFAULT.withDeadlineAfter(60, TimeUnit.SECONDS), request.build());
+                CallOptions.DEFAULT.withDeadlineAfter(scaled(60), TimeUnit.SECONDS), request.build());
     }
 
     /// The reason why the call fails.

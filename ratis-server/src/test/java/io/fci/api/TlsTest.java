@@ -1,5 +1,6 @@
 package io.fci.api;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.api.service.OwnLease;
@@ -115,7 +116,7 @@ class TlsTest {
                     heard.add("completed");
                 }
             });
-            return String.valueOf(heard.poll(20, TimeUnit.SECONDS));
+            return String.valueOf(heard.poll(scaled(20), TimeUnit.SECONDS));
         } finally {
             channel.shutdownNow();
         }

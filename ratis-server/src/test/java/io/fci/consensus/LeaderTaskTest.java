@@ -1,5 +1,6 @@
 package io.fci.consensus;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.state.NodeName;
@@ -30,7 +31,7 @@ class LeaderTaskTest {
 
             journal.lead(true);
 
-            assertThat(steps.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(steps.tryAcquire(scaled(TIMEOUT_SECONDS), TimeUnit.SECONDS)).isTrue();
         }
         assertThat(failure).isNotDone();
     }

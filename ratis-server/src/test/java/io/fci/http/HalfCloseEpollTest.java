@@ -1,5 +1,6 @@
 package io.fci.http;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,9 +42,9 @@ class HalfCloseEpollTest {
             var _ = loop.register(channel).sync();
             var _ = channel.connect(listener.getLocalSocketAddress()).sync();
             try (var peer = listener.accept()) {
-                peer.setSoTimeout(45_000);
+                peer.setSoTimeout((int) scaled(45_000));
                 peer.shutdownOutput();
-                assertTrue(inputEnded.await(45, TimeUnit.SECONDS));
+                assertTrue(inputEnded.await(scaled(45), TimeUnit.SECONDS));
                 // The peer reads only after the write has filled the socket buffers.
                 var written = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[BYTES]));
                 assertNull(loop.submit(() -> written.cause()).sync().getNow());

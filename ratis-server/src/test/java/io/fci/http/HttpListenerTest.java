@@ -1,6 +1,7 @@
 package io.fci.http;
 
 import static io.fci.http.HttpTestNode.await;
+import static io.fci.testing.TestTimeouts.scaled;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -63,7 +64,7 @@ class HttpListenerTest {
     private Socket connect(String from, String text) throws Exception {
         var socket = new Socket();
         sockets.add(socket);
-        socket.setSoTimeout((int) HttpTestNode.TIMEOUT.toMillis());
+        socket.setSoTimeout((int) scaled(HttpTestNode.TIMEOUT.toMillis()));
         socket.bind(new InetSocketAddress(from, 0));
         socket.connect(new InetSocketAddress("127.0.0.1", node.uri("/").getPort()));
         socket.getOutputStream().write(text.getBytes(UTF_8));

@@ -1,5 +1,6 @@
 package io.fci.http;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -57,7 +58,7 @@ class HttpSocketTest {
 
     private Socket connect(boolean tls) throws IOException {
         var socket = tls ? connectAs(own, "x25519") : new Socket(LOOPBACK, port);
-        socket.setSoTimeout((int) HttpTestNode.TIMEOUT.toMillis());
+        socket.setSoTimeout((int) scaled(HttpTestNode.TIMEOUT.toMillis()));
         return socket;
     }
 
@@ -66,7 +67,7 @@ class HttpSocketTest {
                 .trustManager(own.ca().toFile()).keyManager(client.certificate().toFile(), client.key().toFile())
                 .build();
         var socket = (SSLSocket) context.context().getSocketFactory().createSocket(LOOPBACK, port);
-        socket.setSoTimeout((int) HttpTestNode.TIMEOUT.toMillis());
+        socket.setSoTimeout((int) scaled(HttpTestNode.TIMEOUT.toMillis()));
         var parameters = socket.getSSLParameters();
         parameters.setNamedGroups(new String[]{group});
         socket.setSSLParameters(parameters);

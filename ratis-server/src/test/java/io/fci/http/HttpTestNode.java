@@ -1,5 +1,6 @@
 package io.fci.http;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.api.ApiServer;
@@ -111,7 +112,7 @@ final class HttpTestNode implements AutoCloseable {
     }
 
     static void await(String what, Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
+        long end = System.nanoTime() + scaled(TIMEOUT.toNanos());
         while (!condition.call()) {
             assertThat(System.nanoTime() - end).as("time left until %s", what).isNegative();
             Thread.sleep(10);

@@ -1,5 +1,6 @@
 package io.fci.node;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
@@ -76,7 +77,7 @@ class IdleTest {
     /// Work that is still pending may take any time on a busy machine, but a polling loop never has a quiet period.
     private static void assertQuiet(Station station) throws InterruptedException {
         var pause = new CountDownLatch(1);
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        long end = System.nanoTime() + scaled(TimeUnit.SECONDS.toNanos(30));
         long reads;
         do {
             long before = station.journal.reads();

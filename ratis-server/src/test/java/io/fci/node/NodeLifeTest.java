@@ -3,6 +3,7 @@ package io.fci.node;
 import static io.fci.server.Station.GUARD;
 import static io.fci.server.Station.N1;
 import static io.fci.server.Station.N2;
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.consensus.NotDecided.MaybeDone;
@@ -371,7 +372,7 @@ class NodeLifeTest {
                 if (hears == Reason.TIMEOUT) {
                     life.superseded();
                 }
-                assertThat(ended.get(10, TimeUnit.SECONDS)).isInstanceOf(NodeLife.Superseded.class);
+                assertThat(ended.get(scaled(10), TimeUnit.SECONDS)).isInstanceOf(NodeLife.Superseded.class);
                 life.disconnected();
                 life.welcome(UUID.randomUUID(), 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
                 life.reach(true, List.of());
@@ -391,7 +392,7 @@ class NodeLifeTest {
             life.ready();
             life.welcome(OTHER, 0, "lan", true, List.of(), List.of("n1", "n2", "n3"));
             life.reach(true, List.of());
-            assertThat(died.get(10, TimeUnit.SECONDS)).hasMessageContaining("cannot be read");
+            assertThat(died.get(scaled(10), TimeUnit.SECONDS)).hasMessageContaining("cannot be read");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.fci.node;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.reconcile.Result;
@@ -110,7 +111,7 @@ class WorkTest {
     }
 
     private Work.Ended next() throws InterruptedException {
-        var ended = ends.poll(10, TimeUnit.SECONDS);
+        var ended = ends.poll(scaled(10), TimeUnit.SECONDS);
         assertThat(ended).isNotNull();
         return ended;
     }

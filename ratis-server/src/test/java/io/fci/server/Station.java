@@ -1,5 +1,7 @@
 package io.fci.server;
 
+import static io.fci.testing.TestTimeouts.scaled;
+
 import io.fci.cluster.leader.Followers;
 import io.fci.cluster.leader.LeadershipTransfer;
 import io.fci.cluster.leader.Timekeeper;
@@ -269,7 +271,7 @@ public final class Station implements AutoCloseable {
 
     /// Waits for a value, at most 10 s.
     public void await(String what, BooleanSupplier holds) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(40);
+        long end = System.nanoTime() + scaled(TimeUnit.SECONDS.toNanos(40));
         while (!holds.getAsBoolean()) {
             if (System.nanoTime() > end) {
                 throw new AssertionError("not within 40 s: " + what + "; done: " + hands.done() + "; decided: "

@@ -1,5 +1,6 @@
 package io.fci.time;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -24,11 +25,11 @@ class BackgroundTaskTest {
             finish.acquire();
             return BackgroundTask.UNTIL_WOKEN;
         })) {
-            assertThat(begun.tryAcquire(PATIENT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(begun.tryAcquire(scaled(PATIENT_SECONDS), TimeUnit.SECONDS)).isTrue();
             task.wake();
             finish.release();
 
-            assertThat(begun.tryAcquire(PATIENT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(begun.tryAcquire(scaled(PATIENT_SECONDS), TimeUnit.SECONDS)).isTrue();
         }
         assertThat(failure).as("closing interrupts the step, which is no failure").isNotDone();
     }
@@ -39,7 +40,7 @@ class BackgroundTaskTest {
             begun.release();
             assertThat(begun.availablePermits()).isLessThan(3);
         })) {
-            assertThat(failure.get(PATIENT_SECONDS, TimeUnit.SECONDS)).isInstanceOf(AssertionError.class);
+            assertThat(failure.get(scaled(PATIENT_SECONDS), TimeUnit.SECONDS)).isInstanceOf(AssertionError.class);
         }
         assertThat(begun.availablePermits()).isEqualTo(3);
     }

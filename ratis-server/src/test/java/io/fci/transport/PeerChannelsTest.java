@@ -1,5 +1,6 @@
 package io.fci.transport;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -31,7 +32,7 @@ class PeerChannelsTest {
                 // gRPC fails the call before it publishes the channel's new state.
                 var failed = new CountDownLatch(1);
                 channel.notifyWhenStateChanged(ConnectivityState.CONNECTING, failed::countDown);
-                assertThat(failed.await(30, TimeUnit.SECONDS)).isTrue();
+                assertThat(failed.await(scaled(30), TimeUnit.SECONDS)).isTrue();
             }
             var server = NettyServerBuilder.forAddress(address).build().start();
             try {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// The machines of one test class, with the client of the group `web` and the split-brain observer. A test fails if two
 /// machines had the group's process or address at once, or if the client saw an epoch fall.
 final class ServingCluster implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
-    static final Duration LIMIT = Duration.ofSeconds(Integer.getInteger("fci.wait.seconds", 120));
+    static final Duration LIMIT = Duration.ofSeconds(120);
     static final String PROFILE = System.getProperty("fci.profile", "relaxed");
     static final Footprint PROCESS = Footprint.process("/bin/busybox httpd");
     static final List<Footprint> FOOTPRINTS = List.of(PROCESS, Footprint.address(WebClient.ADDRESS));

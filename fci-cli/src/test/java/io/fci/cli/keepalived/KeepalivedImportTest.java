@@ -2,6 +2,7 @@ package io.fci.cli.keepalived;
 
 import static io.fci.cli.keepalived.ImportNote.Result.IGNORED;
 import static io.fci.cli.keepalived.ImportNote.Result.LOST;
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -236,7 +237,7 @@ class KeepalivedImportTest {
     /// The exit status and the output.
     private String run(List<String> command) throws IOException, InterruptedException {
         var process = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
-        assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
+        assertThat(process.waitFor(scaled(2), TimeUnit.MINUTES)).isTrue();
         return (process.exitValue() + " " + new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .strip();
     }

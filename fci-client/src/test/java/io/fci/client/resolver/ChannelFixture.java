@@ -1,5 +1,6 @@
 package io.fci.client.resolver;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.fci.client.FciClient;
@@ -70,7 +71,7 @@ abstract class ChannelFixture {
     }
 
     static void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long end = System.nanoTime() + scaled(Duration.ofSeconds(30).toNanos());
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
                 throw new AssertionError("timed out waiting until " + what);

@@ -1,5 +1,6 @@
 package io.fci.client.resolver;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static io.fci.v1.GroupStatus.State.STATE_OFFLINE;
 import static io.fci.v1.GroupStatus.State.STATE_RECOVERING;
 import static io.fci.v1.GroupStatus.State.STATE_STARTING;
@@ -107,7 +108,7 @@ class FailoverTest extends ChannelFixture {
             }
         });
         var unread = ClientCalls.blockingServerStreamingCall(channel, NamedServer.METHOD, options, StringValue.of(""));
-        arrived.orTimeout(30, TimeUnit.SECONDS).join();
+        arrived.orTimeout(scaled(30), TimeUnit.SECONDS).join();
         // The transport's thread has finished with the trailers when it delivers a later response.
         TestCall.ordinary(channel).server();
 
@@ -128,7 +129,7 @@ class FailoverTest extends ChannelFixture {
 
         cluster.put(Orders.on("n2", 9));
 
-        assertThat(retry.orTimeout(30, TimeUnit.SECONDS).join().server()).isEqualTo("second");
+        assertThat(retry.orTimeout(scaled(30), TimeUnit.SECONDS).join().server()).isEqualTo("second");
     }
 
     @Test

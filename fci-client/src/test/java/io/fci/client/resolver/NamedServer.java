@@ -1,5 +1,7 @@
 package io.fci.client.resolver;
 
+import static io.fci.testing.TestTimeouts.scaled;
+
 import com.google.protobuf.StringValue;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
@@ -79,7 +81,7 @@ final class NamedServer implements AutoCloseable {
     @Override
     public void close() {
         try {
-            if (!server.shutdownNow().awaitTermination(30, TimeUnit.SECONDS)) {
+            if (!server.shutdownNow().awaitTermination(scaled(30), TimeUnit.SECONDS)) {
                 throw new AssertionError("the server did not stop");
             }
         } catch (InterruptedException e) {

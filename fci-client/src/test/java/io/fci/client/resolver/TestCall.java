@@ -1,5 +1,7 @@
 package io.fci.client.resolver;
 
+import static io.fci.testing.TestTimeouts.scaled;
+
 import com.google.protobuf.StringValue;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -33,12 +35,12 @@ final class TestCall extends ClientCall.Listener<StringValue> {
     /// Returns when the call runs on a server.
     static TestCall held(Channel channel) {
         var call = new TestCall(channel, CallOptions.DEFAULT, NamedServer.HOLD);
-        call.answer.orTimeout(30, TimeUnit.SECONDS).join();
+        call.answer.orTimeout(scaled(30), TimeUnit.SECONDS).join();
         return call;
     }
 
     Status status() {
-        return closed.orTimeout(30, TimeUnit.SECONDS).join();
+        return closed.orTimeout(scaled(30), TimeUnit.SECONDS).join();
     }
 
     /// The name of the server that completed the call.

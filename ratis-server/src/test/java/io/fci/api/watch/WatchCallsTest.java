@@ -1,5 +1,6 @@
 package io.fci.api.watch;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -98,7 +99,7 @@ class WatchCallsTest {
 
     private Iterator<WatchResponse> watch(WatchRequest.Builder request) throws Exception {
         return context.call(() -> WatchServiceGrpc.newBlockingStub(node.channel)
-                .withDeadlineAfter(20, TimeUnit.SECONDS)
+                .withDeadlineAfter(scaled(20), TimeUnit.SECONDS)
                 .watch(request.build()));
     }
 

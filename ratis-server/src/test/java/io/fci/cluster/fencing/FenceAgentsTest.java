@@ -1,5 +1,6 @@
 package io.fci.cluster.fencing;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -104,7 +105,7 @@ class FenceAgentsTest {
 
     private static void assertEnded(Path pidFile) throws Exception {
         long pid = Long.parseLong(Files.readString(pidFile).strip());
-        long end = System.nanoTime() + Duration.ofSeconds(10).toNanos();
+        long end = System.nanoTime() + scaled(Duration.ofSeconds(10).toNanos());
         while (ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isPresent() && !isZombie(pid)) {
             assertThat(System.nanoTime()).as("process %d lives on", pid).isLessThan(end);
             Thread.onSpinWait();

@@ -1,5 +1,6 @@
 package io.fci.cluster.fencing;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.consensus.FakeJournal;
@@ -73,7 +74,7 @@ class FencerTest {
     }
 
     private static void until(String what, Callable<Boolean> holds) throws Exception {
-        long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long end = System.nanoTime() + scaled(Duration.ofSeconds(30).toNanos());
         while (!holds.call()) {
             assertThat(System.nanoTime()).as(what).isLessThan(end);
             Thread.onSpinWait();

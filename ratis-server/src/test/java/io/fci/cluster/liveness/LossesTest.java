@@ -4,6 +4,7 @@ import static io.fci.core.state.LossReason.UNKNOWN;
 import static io.fci.server.Station.N1;
 import static io.fci.server.Station.N2;
 import static io.fci.server.Station.N3;
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.consensus.NotDecided.NotDone;
@@ -337,8 +338,8 @@ class LossesTest {
             words.start();
             entries.start();
             start.countDown();
-            words.join(10_000);
-            entries.join(10_000);
+            words.join(scaled(10_000));
+            entries.join(scaled(10_000));
             assertThat(words.isAlive() || entries.isAlive()).isFalse();
         }
     }

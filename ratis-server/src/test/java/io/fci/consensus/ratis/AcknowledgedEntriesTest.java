@@ -1,5 +1,6 @@
 package io.fci.consensus.ratis;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.config.NodeConfig;
@@ -77,8 +78,8 @@ class AcknowledgedEntriesTest {
         for (int round = 0; round < ROUNDS; round++) {
             var first = follower.appendEntriesAsync(request(next, 1));
             var again = follower.appendEntriesAsync(request(next, 3));
-            for (AppendEntriesReplyProto reply : List.of(first.get(20, TimeUnit.SECONDS),
-                    again.get(20, TimeUnit.SECONDS))) {
+            for (AppendEntriesReplyProto reply : List.of(first.get(scaled(20), TimeUnit.SECONDS),
+                    again.get(scaled(20), TimeUnit.SECONDS))) {
                 assertThat(reply.getResult()).isEqualTo(AppendResult.SUCCESS);
                 assertThat(reply.getMatchIndex()).as("acknowledged, in round " + round)
                         .isLessThan(log.getNextIndex());

@@ -1,5 +1,7 @@
 package io.fci.consensus.ratis;
 
+import static io.fci.testing.TestTimeouts.scaled;
+
 import io.fci.consensus.Journal;
 import io.fci.consensus.NotDecided;
 import io.fci.core.command.Command;
@@ -81,7 +83,7 @@ public final class Asking {
 
     /// @param journals which to ask next
     public static Outcome untilAnswered(Supplier<Journal> journals, Proposal proposal) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + scaled(PATIENCE.toNanos());
         while (System.nanoTime() < deadline) {
             try {
                 return once(journals.get(), proposal);

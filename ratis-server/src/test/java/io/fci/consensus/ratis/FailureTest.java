@@ -1,5 +1,6 @@
 package io.fci.consensus.ratis;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -62,7 +63,7 @@ class FailureTest {
                     .count() == 1);
             var before = lab.node(N1).state();
             var poison = Proposal.of(new Command.TakeOffline(new GroupName("g"), OptionalLong.empty()));
-            assertThatThrownBy(() -> lab.node(lab.follower()).propose(poison).get(30, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> lab.node(lab.follower()).propose(poison).get(scaled(30), TimeUnit.SECONDS))
                     .isInstanceOf(ExecutionException.class)
                     .hasCauseInstanceOf(NotDecided.MaybeDone.class);
             // A leader that ends in the act has perhaps not told the third that the entry is committed; that one goes on as before,
@@ -81,7 +82,7 @@ class FailureTest {
         try (var lab = Lab.start(data, 20_000)) {
             var impossible = Proposal.of(new Command.TakeOffline(new GroupName("g"), OptionalLong.of(-1)));
             for (var name : Lab.NAMES) {
-                assertThatThrownBy(() -> lab.node(name).propose(impossible).get(10, TimeUnit.SECONDS))
+                assertThatThrownBy(() -> lab.node(name).propose(impossible).get(scaled(10), TimeUnit.SECONDS))
                         .hasCauseInstanceOf(NotDecided.NotDone.class)
                         .hasMessageContaining("is negative");
             }
@@ -98,9 +99,11 @@ class FailureTest {
             long begin = System.nanoTime();
             var write = lab.node(last).propose(Asking.create("g"));
             var read = lab.node(last).barrier();
-            assertThatThrownBy(() -> write.get(10, TimeUnit.SECONDS)).hasCauseInstanceOf(NotDecided.NotDone.class)
+            assertThatThrownBy(() -> write.get(scaled(10), TimeUnit.SECONDS))
+                    .hasCauseInstanceOf(NotDecided.NotDone.class)
                     .hasMessageContaining("no leader is known");
-            assertThatThrownBy(() -> read.get(10, TimeUnit.SECONDS)).hasCauseInstanceOf(NotDecided.NotDone.class);
+            assertThatThrownBy(() -> read.get(scaled(10), TimeUnit.SECONDS))
+                    .hasCauseInstanceOf(NotDecided.NotDone.class);
             assertThat(System.nanoTime() - begin).isLessThan(TimeUnit.SECONDS.toNanos(8));
         }
     }

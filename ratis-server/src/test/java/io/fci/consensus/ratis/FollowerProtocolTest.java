@@ -1,5 +1,6 @@
 package io.fci.consensus.ratis;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -96,7 +97,8 @@ class FollowerProtocolTest {
     void start(@TempDir Path data) throws Exception {
         config = Lab.config("n1", group.getUuid(), data, Lab.freePorts());
         open(StartupOption.FORMAT);
-        assertThat(send(append("n2", 1, 0, 1))).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(AppendResult.SUCCESS);
+        assertThat(send(append("n2", 1, 0, 1))).succeedsWithin(scaled(Duration.ofSeconds(20)))
+                .isEqualTo(AppendResult.SUCCESS);
     }
 
     private void open(StartupOption option) throws IOException {
@@ -151,7 +153,7 @@ class FollowerProtocolTest {
         });
         try {
             send(first);
-            entered.orTimeout(20, TimeUnit.SECONDS).join();
+            entered.orTimeout(scaled(20), TimeUnit.SECONDS).join();
             var second = append("n3", 2, 1, 1);
             succeedsOnlyAfterRelease(send(heartbeat ? second.clearEntries() : second));
         } finally {
@@ -276,7 +278,7 @@ class FollowerProtocolTest {
                 result.completeExceptionally(new IOException("no reply"));
             }
         }).onNext(request.build());
-        return result.orTimeout(20, TimeUnit.SECONDS);
+        return result.orTimeout(scaled(20), TimeUnit.SECONDS);
     }
 
     /// The previous entry is always of term 1.

@@ -1,5 +1,7 @@
 package io.fci.consensus.ratis;
 
+import static io.fci.testing.TestTimeouts.scaled;
+
 import io.fci.config.NodeConfig;
 import io.fci.config.NodeConfig.Tls;
 import io.fci.consensus.Change;
@@ -163,7 +165,7 @@ public final class Lab implements AutoCloseable {
 
     public CompletableFuture<Void> starting(NodeName name) {
         return CompletableFuture.runAsync(() -> startUnchecked(name), task -> Thread.ofPlatform().daemon().start(task))
-                .orTimeout(20, TimeUnit.SECONDS);
+                .orTimeout(scaled(20), TimeUnit.SECONDS);
     }
 
     private void startUnchecked(NodeName name) {
@@ -348,7 +350,7 @@ public final class Lab implements AutoCloseable {
     }
 
     public static void await(String what, Duration timeout, Supplier<Boolean> condition) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long deadline = System.nanoTime() + scaled(timeout.toNanos());
         while (!condition.get()) {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError("not within " + timeout.toSeconds() + " s: " + what);

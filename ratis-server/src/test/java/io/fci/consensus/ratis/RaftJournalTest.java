@@ -1,5 +1,6 @@
 package io.fci.consensus.ratis;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.consensus.Change;
@@ -65,7 +66,7 @@ class RaftJournalTest {
             var writer = lab.node(Lab.NAMES.get(i % 3));
             var reader = lab.node(Lab.NAMES.get((i + 1) % 3));
             Asking.untilAnswered(() -> writer, Asking.create(group));
-            assertThat(reader.barrier().get(10, TimeUnit.SECONDS).group(new GroupName(group))).isPresent();
+            assertThat(reader.barrier().get(scaled(10), TimeUnit.SECONDS).group(new GroupName(group))).isPresent();
         }
     }
 
@@ -124,11 +125,11 @@ class RaftJournalTest {
         }, Map.of());
         lab.startAll();
         var follower = lab.node(lab.follower());
-        follower.barrier().get(10, TimeUnit.SECONDS);
+        follower.barrier().get(scaled(10), TimeUnit.SECONDS);
         int before = entries.get();
         var readers = IntStream.range(0, 500).mapToObj(i -> follower.barrier()).toList();
         for (var reader : readers) {
-            reader.get(10, TimeUnit.SECONDS);
+            reader.get(scaled(10), TimeUnit.SECONDS);
         }
         // Three replicas apply each entry.
         assertThat(entries.get() - before).isLessThan(3 * 50);
@@ -151,10 +152,10 @@ class RaftJournalTest {
             Lab.await("some to be decided", () -> lab.node(others.getFirst()).state().groups().size() > 5);
             lab.kill(leader);
             for (var answer : answers) {
-                assertThat(answer.get(30, TimeUnit.SECONDS)).isInstanceOf(Outcome.Accepted.class);
+                assertThat(answer.get(scaled(30), TimeUnit.SECONDS)).isInstanceOf(Outcome.Accepted.class);
             }
         }
-        var state = lab.node(others.getFirst()).barrier().get(10, TimeUnit.SECONDS);
+        var state = lab.node(others.getFirst()).barrier().get(scaled(10), TimeUnit.SECONDS);
         assertThat(state.groups()).hasSize(50);
         // One for the birth of the cluster, one for its rules, one for each group: nothing took effect twice.
         assertThat(state.revision()).isEqualTo(52);
@@ -182,7 +183,8 @@ class RaftJournalTest {
         var to = target.get();
         Lab.await(to + " leads", () -> lab.node(to).leadership().mine());
         assertThat(lab.node(leader).followers()).isEmpty();
-        assertThat(lab.node(leader).handOver(to).get(10, TimeUnit.SECONDS)).as("by one that does not lead").isFalse();
+        assertThat(lab.node(leader).handOver(to).get(scaled(10), TimeUnit.SECONDS)).as("by one that does not lead")
+                .isFalse();
         assertThat(Asking.untilAnswered(() -> lab.node(leader), Asking.create("after")))
                 .isInstanceOf(Outcome.Accepted.class);
     }
@@ -208,7 +210,8 @@ class RaftJournalTest {
         });
         assertThat(lab.node(follower).leadership().term()).isGreaterThan(last.get());
         Lab.await("the old leader knows", () -> !lab.node(leader).leadership().mine());
-        assertThat(lab.node(leader).barrier().get(10, TimeUnit.SECONDS).group(new GroupName("before"))).isPresent();
+        assertThat(lab.node(leader).barrier().get(scaled(10), TimeUnit.SECONDS).group(new GroupName("before")))
+                .isPresent();
         sameStateEverywhere();
     }
 
@@ -259,7 +262,7 @@ class RaftJournalTest {
                             .startsWith(lab.directory(behind, "tmp") + "/").contains("/snapshot."));
         }
         sameStateEverywhere();
-        assertThat(lab.node(behind).barrier().get(10, TimeUnit.SECONDS).groups()).hasSize(60);
+        assertThat(lab.node(behind).barrier().get(scaled(10), TimeUnit.SECONDS).groups()).hasSize(60);
     }
 
     @Test
@@ -269,7 +272,7 @@ class RaftJournalTest {
         List<Change> changes = new CopyOnWriteArrayList<>();
         var subscription = journal.follow(changes::add);
         create(0, 5);
-        var seen = journal.barrier().get(10, TimeUnit.SECONDS);
+        var seen = journal.barrier().get(scaled(10), TimeUnit.SECONDS);
         subscription.close();
         assertThat(changes.getFirst()).isInstanceOf(Change.Restored.class);
         State last = changes.getFirst().after();
@@ -306,14 +309,14 @@ class RaftJournalTest {
     private static boolean timeRunsUnder(RaftJournal journal) throws Exception {
         long term = journal.leadership().term();
         long begin = System.nanoTime();
-        long from = journal.barrier().get(10, TimeUnit.SECONDS).clusterTime();
+        long from = journal.barrier().get(scaled(10), TimeUnit.SECONDS).clusterTime();
         long answered = System.nanoTime();
         long asked = answered;
         long to = from;
         // Barriers one after the other: the case in which a clock that starts anew at each entry stands still.
         for (int i = 0; i < 50; i++) {
             asked = System.nanoTime();
-            to = journal.barrier().get(10, TimeUnit.SECONDS).clusterTime();
+            to = journal.barrier().get(scaled(10), TimeUnit.SECONDS).clusterTime();
         }
         long most = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
         if (journal.leadership().term() != term) {
@@ -335,7 +338,7 @@ class RaftJournalTest {
     }
 
     private void sameStateEverywhere() throws Exception {
-        var wanted = StateDigest.of(withoutTime(lab.node(lab.leader()).barrier().get(10, TimeUnit.SECONDS)));
+        var wanted = StateDigest.of(withoutTime(lab.node(lab.leader()).barrier().get(scaled(10), TimeUnit.SECONDS)));
         for (var name : Lab.NAMES) {
             Lab.await("the same state on " + name,
                     () -> StateDigest.of(withoutTime(lab.node(name).state())).equals(wanted));

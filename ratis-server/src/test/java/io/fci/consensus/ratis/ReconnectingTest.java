@@ -1,5 +1,6 @@
 package io.fci.consensus.ratis;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.consensus.ratis.settings.CannotStart;
@@ -46,7 +47,7 @@ class ReconnectingTest {
         lab.wires().mend(follower);
         Lab.await("it has what was decided meanwhile", WAN_TIMEOUT,
                 () -> lab.node(follower).state().group(new GroupName("meanwhile")).isPresent());
-        assertThat(lab.node(follower).barrier().get(10, TimeUnit.SECONDS).groups()).hasSize(1);
+        assertThat(lab.node(follower).barrier().get(scaled(10), TimeUnit.SECONDS).groups()).hasSize(1);
         assertThat(lab.node(lab.leader()).leadership().term()).isEqualTo(leadership.term());
     }
 

@@ -1,5 +1,6 @@
 package io.fci.dns.server;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -80,7 +81,7 @@ class DnsServerTest {
 
     private static Message overUdp(Message query, InetSocketAddress to) throws IOException {
         try (var socket = new DatagramSocket()) {
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout((int) scaled(PATIENCE_MILLIS));
             var bytes = query.toWire();
             socket.send(new DatagramPacket(bytes, bytes.length, to));
             var answer = new DatagramPacket(new byte[2_048], 2_048);
@@ -96,7 +97,7 @@ class DnsServerTest {
     private Socket connected(String from) throws IOException {
         var socket = new Socket();
         socket.bind(new InetSocketAddress(from, 0));
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout((int) scaled(PATIENCE_MILLIS));
         socket.connect(server.address(), PATIENCE_MILLIS);
         return socket;
     }
@@ -257,7 +258,7 @@ class DnsServerTest {
     }
 
     private static void await(BooleanSupplier holds) throws InterruptedException {
-        long end = System.nanoTime() + PATIENCE_MILLIS * 1_000_000L;
+        long end = System.nanoTime() + scaled(PATIENCE_MILLIS * 1_000_000L);
         while (!holds.getAsBoolean()) {
             assertThat(System.nanoTime()).as("in time").isLessThan(end);
             Thread.sleep(1);
@@ -271,7 +272,7 @@ class DnsServerTest {
         server.ready();
         lab.create("orders.fci.test", 5, Desired.ONLINE, "10.77.0.50");
         try (var socket = new DatagramSocket()) {
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout((int) scaled(PATIENCE_MILLIS));
             var query = query("orders.fci.test.", Type.A);
             query.addRecord(new OPTRecord(1_232, 0, 0), Section.ADDITIONAL);
             var bytes = query.toWire();

@@ -1,5 +1,6 @@
 package io.fci.network.connections;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.state.NodeName;
@@ -72,7 +73,7 @@ class ListenerTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + 30_000_000_000L;
+        long end = System.nanoTime() + scaled(30_000_000_000L);
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).isLessThan(end);
             LockSupport.parkNanos(10_000_000);
@@ -87,7 +88,7 @@ class ListenerTest {
 
         busy = false;
         listener.tell(List.of(CLIENT));
-        assertThat(heard.poll(30, TimeUnit.SECONDS).getConnectionsList()).singleElement()
+        assertThat(heard.poll(scaled(30), TimeUnit.SECONDS).getConnectionsList()).singleElement()
                 .satisfies(connection -> assertThat(connection.getRemotePort()).isEqualTo(40_000));
         assertThat(listener.missed()).isFalse();
     }

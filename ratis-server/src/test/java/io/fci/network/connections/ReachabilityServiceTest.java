@@ -1,5 +1,6 @@
 package io.fci.network.connections;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.proto.journal.ReachabilityGrpc;
@@ -50,9 +51,9 @@ class ReachabilityServiceTest {
         try {
             var call = ReachabilityGrpc.newFutureStub(channel).probeNetwork(
                     ProbeNetworkRequest.newBuilder().setClusterId("cluster").setNetwork("10.78.0.0/24").build());
-            assertThat(probing.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(probing.await(scaled(60), TimeUnit.SECONDS)).isTrue();
             call.cancel(true);
-            assertThat(ended.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(ended.await(scaled(60), TimeUnit.SECONDS)).isTrue();
         } finally {
             channel.shutdownNow();
             server.shutdownNow();

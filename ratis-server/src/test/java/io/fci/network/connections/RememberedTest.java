@@ -1,5 +1,6 @@
 package io.fci.network.connections;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.state.NodeName;
@@ -46,9 +47,9 @@ class RememberedTest {
         remembered.tell(N1, List.of(to(ONE, 1)));
         remembered.follow(ONE, remembered.take(ONE), late::add);
         remembered.tell(N1, List.of(to(ONE, 1), to(ONE, 2), to(TWO, 3)));
-        assertThat(late.poll(30, TimeUnit.SECONDS)).containsExactly(to(ONE, 2).peer());
+        assertThat(late.poll(scaled(30), TimeUnit.SECONDS)).containsExactly(to(ONE, 2).peer());
         remembered.tell(N1, List.of(to(ONE, 2), to(ONE, 4)));
-        assertThat(late.poll(30, TimeUnit.SECONDS)).containsExactly(to(ONE, 4).peer());
+        assertThat(late.poll(scaled(30), TimeUnit.SECONDS)).containsExactly(to(ONE, 4).peer());
     }
 
     @Test
@@ -56,7 +57,7 @@ class RememberedTest {
         var late = new LinkedBlockingQueue<List<Peer>>();
         remembered.tell(N1, IntStream.rangeClosed(1, 1_500).mapToObj(port -> to(ONE, port)).toList());
         remembered.follow(ONE, remembered.take(ONE), late::add);
-        assertThat(late.poll(30, TimeUnit.SECONDS)).hasSize(500);
+        assertThat(late.poll(scaled(30), TimeUnit.SECONDS)).hasSize(500);
     }
 
     @Test

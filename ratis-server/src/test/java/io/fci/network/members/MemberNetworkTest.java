@@ -1,5 +1,6 @@
 package io.fci.network.members;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -197,7 +198,7 @@ class MemberNetworkTest {
     /// A call that only members may make.
     private static Status.Code call(Channel channel) {
         var error = catchThrowable(() -> VersionServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(60, TimeUnit.SECONDS)
+                .withDeadlineAfter(scaled(60), TimeUnit.SECONDS)
                 .getVersion(GetVersionRequest.newBuilder().setClusterId(TestNode.CLUSTER.toString()).build()));
         return error == null ? Status.Code.OK : Status.fromThrowable(error).getCode();
     }
@@ -376,7 +377,7 @@ class MemberNetworkTest {
         var copy = start(N2, second, both(), ELSEWHERE);
         var poller = new MemberListPoller(copy.network(), copy.journal()::leadership);
         poller.setUnverified(true);
-        var deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        var deadline = System.nanoTime() + scaled(TimeUnit.SECONDS.toNanos(30));
         while (poller.askMembers() != Verdict.ACCEPTED) {
             assertThat(System.nanoTime() - deadline).as("the member answers in time").isNegative();
         }

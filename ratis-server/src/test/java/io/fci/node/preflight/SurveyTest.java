@@ -1,5 +1,6 @@
 package io.fci.node.preflight;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.consensus.FakeJournal;
@@ -82,7 +83,7 @@ class SurveyTest {
     @Tag("thorough")
     void nothingIsKnownOfANodeThatIsAwayAndAllAsSoonAsItIsBack() throws Exception {
         int port = server.getPort();
-        assertThat(server.shutdownNow().awaitTermination(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(server.shutdownNow().awaitTermination(scaled(20), TimeUnit.SECONDS)).isTrue();
         assertThat(survey.lacks(journal.state(), ORDERS, SPEC)).isEmpty();
         serve(port);
         assertThat(survey.lacks(journal.state(), ORDERS, SPEC)).containsOnlyKeys(N1);

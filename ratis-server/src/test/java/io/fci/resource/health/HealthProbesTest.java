@@ -1,5 +1,6 @@
 package io.fci.resource.health;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -139,10 +140,10 @@ class HealthProbesTest {
     void theStatusCountsWhileTheBodyStaysOpen() throws Exception {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor(); var server = new ServerSocket()) {
             server.bind(ANY);
-            server.setSoTimeout(30_000);
+            server.setSoTimeout((int) scaled(30_000));
             var answer = threads.submit(() -> ask(http(server.getLocalPort(), false, "/"), 600_000));
             try (var connection = server.accept()) {
-                connection.setSoTimeout(30_000);
+                connection.setSoTimeout((int) scaled(30_000));
                 assertThat(connection.getInputStream().read()).isEqualTo('G');
                 connection.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\nok"
                         .getBytes(StandardCharsets.US_ASCII));
@@ -158,7 +159,7 @@ class HealthProbesTest {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
                 var server = tls(ended()).getServerSocketFactory().createServerSocket()) {
             server.bind(ANY);
-            server.setSoTimeout(30_000);
+            server.setSoTimeout((int) scaled(30_000));
             var port = port(server.getLocalPort());
             var checks = Map.of(
                     "a.example.net",

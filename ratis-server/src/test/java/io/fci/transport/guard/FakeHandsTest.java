@@ -1,5 +1,6 @@
 package io.fci.transport.guard;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -83,7 +84,7 @@ class FakeHandsTest {
         caller.start();
         hands.faults().awaitFrozen("spawn");
         caller.interrupt();
-        caller.join(10_000);
+        caller.join(scaled(10_000));
         assertThat(hands.runs("orders", "web")).isFalse();
         hands.faults().thaw("spawn");
         assertThat(hands.runs("orders", "web")).isTrue();

@@ -1,5 +1,7 @@
 package io.fci.transport.guard;
 
+import static io.fci.testing.TestTimeouts.scaled;
+
 import io.fci.transport.guard.HandsRefused.Reason;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,7 +66,7 @@ public final class Faults {
         synchronized (this) {
             ice = frozen.get(call);
         }
-        if (!ice.holds.await(10, TimeUnit.SECONDS)) {
+        if (!ice.holds.await(scaled(10), TimeUnit.SECONDS)) {
             throw new AssertionError("nobody called '" + call + "' within 10 s");
         }
     }

@@ -1,5 +1,6 @@
 package io.fci.transport.guard;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -91,9 +92,9 @@ class GuardLinkTest {
         var second = async(() -> link.hasAddress(ORDERS, "ip", InetAddress.ofLiteral("10.0.0.5")));
         var two = request();
         send(new ToDaemon.Reply(two.id(), new HandsAnswer.Checked(true)));
-        assertThat(second.get(30, TimeUnit.SECONDS)).isEqualTo(true);
+        assertThat(second.get(scaled(30), TimeUnit.SECONDS)).isEqualTo(true);
         send(new ToDaemon.Reply(one.id(), new HandsAnswer.Spawned(4711)));
-        assertThat(first.get(30, TimeUnit.SECONDS)).isEqualTo(4711L);
+        assertThat(first.get(scaled(30), TimeUnit.SECONDS)).isEqualTo(4711L);
         assertThat(one.request()).isInstanceOfSatisfying(HandsRequest.Spawn.class,
                 spawn -> assertThat(spawn.user()).contains("nobody"));
     }
@@ -108,7 +109,7 @@ class GuardLinkTest {
         send(new ToDaemon.Reply(sent.id(), new HandsAnswer.Steps(List.of(
                 new HandsAnswer.Step(new HandsAnswer.Done(), 1), new HandsAnswer.Step(new HandsAnswer.Spawned(4711), 2),
                 new HandsAnswer.Step(new HandsAnswer.Refused(HandsReason.INVALID, "no program", Map.of()), 3)))));
-        assertThat((List<?>) call.get(30, TimeUnit.SECONDS)).map(ResourceStart.Outcome.class::cast)
+        assertThat((List<?>) call.get(scaled(30), TimeUnit.SECONDS)).map(ResourceStart.Outcome.class::cast)
                 .map(each -> each.pid() + " " + each.refusal().map(HandsRefused::reason) + " " + each.millis())
                 .containsExactly("4711 Optional.empty 2", "0 Optional[INVALID] 3");
     }
@@ -120,7 +121,7 @@ class GuardLinkTest {
         var sent = request();
         assertThat(sent.request()).isInstanceOf(HandsRequest.Open.class);
         send(new ToDaemon.Reply(sent.id(), new HandsAnswer.Done()));
-        assertThat((List<?>) call.get(30, TimeUnit.SECONDS)).isEmpty();
+        assertThat((List<?>) call.get(scaled(30), TimeUnit.SECONDS)).isEmpty();
     }
 
     private static ResourceStart process(String resource, int longWords) {
@@ -135,7 +136,8 @@ class GuardLinkTest {
         var sent = request();
         assertThat(sent.request()).isEqualTo(open);
         send(new ToDaemon.Reply(sent.id(), new HandsAnswer.Done()));
-        assertThatThrownBy(() -> call.get(30, TimeUnit.SECONDS)).cause().isInstanceOfSatisfying(HandsRefused.class,
+        assertThatThrownBy(() -> call.get(scaled(30), TimeUnit.SECONDS)).cause().isInstanceOfSatisfying(
+                HandsRefused.class,
                 refused -> assertThat(refused.reason()).isEqualTo(Reason.SYSTEM));
     }
 
@@ -177,7 +179,8 @@ class GuardLinkTest {
         });
         send(new ToDaemon.Reply(request().id(), new HandsAnswer.Refused(HandsReason.ADDRESS_IN_USE, "it is taken",
                 Map.of("mac", "02:00"))));
-        assertThatThrownBy(() -> call.get(30, TimeUnit.SECONDS)).cause().isInstanceOfSatisfying(HandsRefused.class,
+        assertThatThrownBy(() -> call.get(scaled(30), TimeUnit.SECONDS)).cause().isInstanceOfSatisfying(
+                HandsRefused.class,
                 refused -> {
                     assertThat(refused.reason()).isEqualTo(Reason.ADDRESS_IN_USE);
                     assertThat(refused).hasMessage("it is taken");
@@ -197,11 +200,11 @@ class GuardLinkTest {
     void whatTheMachineLacksIsSaidInTheWordsOfTheGuard() throws Exception {
         var there = async(() -> link.lack("USER", "web"));
         send(new ToDaemon.Reply(request().id(), new HandsAnswer.Done()));
-        assertThat(there.get(30, TimeUnit.SECONDS)).isEqualTo(Optional.empty());
+        assertThat(there.get(scaled(30), TimeUnit.SECONDS)).isEqualTo(Optional.empty());
         var missing = async(() -> link.lack("USER", "web"));
         send(new ToDaemon.Reply(request().id(), new HandsAnswer.Refused(HandsReason.INVALID,
                 "this node has no user 'web'", Map.of("lacks", "has no user 'web'"))));
-        assertThat(missing.get(30, TimeUnit.SECONDS)).isEqualTo(Optional.of("has no user 'web'"));
+        assertThat(missing.get(scaled(30), TimeUnit.SECONDS)).isEqualTo(Optional.of("has no user 'web'"));
     }
 
     /// It ends the connection, as it does not know the message.
@@ -210,13 +213,13 @@ class GuardLinkTest {
         var asked = async(() -> link.lack("USER", "web"));
         assertThat(request().request()).isEqualTo(new HandsRequest.Need("USER", "web"));
         guard.close();
-        assertThatThrownBy(() -> asked.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(HandsRefused.class);
+        assertThatThrownBy(() -> asked.get(scaled(30), TimeUnit.SECONDS)).hasCauseInstanceOf(HandsRefused.class);
         assertThat(events.next()).startsWith("disconnected");
         accept();
         assertThatThrownBy(() -> link.lack("USER", "web")).hasMessageContaining("no connected guard can check");
         var next = async(() -> link.hasAddress(ORDERS, "ip", InetAddress.ofLiteral("10.0.0.5")));
         send(new ToDaemon.Reply(request().id(), new HandsAnswer.Checked(true)));
-        assertThat(next.get(30, TimeUnit.SECONDS)).isEqualTo(true);
+        assertThat(next.get(scaled(30), TimeUnit.SECONDS)).isEqualTo(true);
     }
 
     @Test
@@ -248,7 +251,8 @@ class GuardLinkTest {
         });
         send(new ToDaemon.Reply(request().id(),
                 new HandsAnswer.Refused(HandsReason.SUPERSEDED, "a newer one is connected", Map.of())));
-        assertThatThrownBy(() -> adoption.get(30, TimeUnit.SECONDS)).cause().isInstanceOfSatisfying(HandsRefused.class,
+        assertThatThrownBy(() -> adoption.get(scaled(30), TimeUnit.SECONDS)).cause().isInstanceOfSatisfying(
+                HandsRefused.class,
                 refused -> assertThat(refused.reason()).isEqualTo(Reason.SUPERSEDED));
         send(new ToDaemon.Superseded());
         assertThat(events.next()).isEqualTo("superseded");
@@ -256,7 +260,7 @@ class GuardLinkTest {
         assertThat(events.next()).isEqualTo("disconnected");
         assertThatThrownBy(() -> link.open(ORDERS)).isInstanceOfSatisfying(HandsRefused.class,
                 refused -> assertThat(refused.reason()).isEqualTo(Reason.UNREACHABLE));
-        long deadline = System.nanoTime() + 10_000_000_000L;
+        long deadline = System.nanoTime() + scaled(10_000_000_000L);
         while (Thread.getAllStackTraces().keySet().stream().anyMatch(t -> t.getName().equals("guard link"))) {
             assertThat(System.nanoTime()).as("the link's thread ends").isLessThan(deadline);
             Thread.onSpinWait();
@@ -273,7 +277,8 @@ class GuardLinkTest {
         });
         request();
         guard.close();
-        assertThatThrownBy(() -> call.get(30, TimeUnit.SECONDS)).cause().isInstanceOfSatisfying(HandsRefused.class,
+        assertThatThrownBy(() -> call.get(scaled(30), TimeUnit.SECONDS)).cause().isInstanceOfSatisfying(
+                HandsRefused.class,
                 refused -> assertThat(refused.reason()).isEqualTo(Reason.UNREACHABLE));
         assertThat(events.next()).isEqualTo("disconnected");
         accept();
@@ -296,7 +301,7 @@ class GuardLinkTest {
         });
         request();
         caller.interrupt();
-        assertThat(ended.get(5, TimeUnit.SECONDS)).isEqualTo(Reason.TIMEOUT);
+        assertThat(ended.get(scaled(5), TimeUnit.SECONDS)).isEqualTo(Reason.TIMEOUT);
         var interrupted = Thread.ofVirtual().start(() -> {
             Thread.currentThread().interrupt();
             link.view(roster);
@@ -325,7 +330,7 @@ class GuardLinkTest {
         assertThat(next()).isInstanceOf(ToGuard.Heartbeat.class);
         alive = false;
         // Heartbeats from before are queued by now, so the question follows the last of them.
-        assertThat(skippedHeartbeats.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(skippedHeartbeats.tryAcquire(scaled(30), TimeUnit.SECONDS)).isTrue();
         link.ask("b", 1);
         assertThat(receive()).isEqualTo(new ToGuard.Ask("b", 1));
 
@@ -337,7 +342,7 @@ class GuardLinkTest {
 
     @Test
     void aGuardThatSaysNothingIsQuietUntilItsNextWord() throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(50);
+        long end = System.nanoTime() + scaled(TimeUnit.SECONDS.toNanos(50));
         while (events.quiet().isZero()) {
             assertThat(System.nanoTime()).as("within 50 s").isLessThan(end);
             Thread.onSpinWait();

@@ -1,5 +1,7 @@
 package io.fci.transport.guard;
 
+import static io.fci.testing.TestTimeouts.scaled;
+
 import io.fci.guard.protocol.LeaseHealth;
 import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
@@ -19,7 +21,7 @@ final class RecordedEvents implements GuardEvents {
 
     /// The next event within 10 s.
     String next() throws InterruptedException {
-        var event = events.poll(10, TimeUnit.SECONDS);
+        var event = events.poll(scaled(10), TimeUnit.SECONDS);
         if (event == null) {
             throw new AssertionError("no event within 10 s");
         }

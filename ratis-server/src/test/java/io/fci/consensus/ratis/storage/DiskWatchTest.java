@@ -1,5 +1,6 @@
 package io.fci.consensus.ratis.storage;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.consensus.ratis.support.Fatal;
@@ -101,7 +102,7 @@ class DiskWatchTest {
 
     @Test
     void aDirectoryThatIsGoneIsAnObjection(@TempDir Path directory) {
-        assertThat(new DiskProbe(directory.resolve("gone")).attempt()).failsWithin(Duration.ofSeconds(10));
+        assertThat(new DiskProbe(directory.resolve("gone")).attempt()).failsWithin(scaled(Duration.ofSeconds(10)));
     }
 
     private void look(int times) {

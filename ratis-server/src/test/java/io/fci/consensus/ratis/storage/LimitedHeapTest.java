@@ -1,5 +1,6 @@
 package io.fci.consensus.ratis.storage;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.config.NodeConfig;
@@ -80,7 +81,7 @@ class LimitedHeapTest {
             child.environment().put("PHASE", phase);
             var process = child.start();
             try {
-                assertThat(process.waitFor(3, TimeUnit.MINUTES) && process.exitValue() == 0)
+                assertThat(process.waitFor(scaled(3), TimeUnit.MINUTES) && process.exitValue() == 0)
                         .as("%s: %s", phase, Files.readString(output)).isTrue();
             } finally {
                 process.destroyForcibly().waitFor();

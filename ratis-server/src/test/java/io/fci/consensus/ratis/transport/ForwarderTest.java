@@ -1,5 +1,6 @@
 package io.fci.consensus.ratis.transport;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.command.Command;
@@ -56,7 +57,7 @@ class ForwarderTest {
         var forwarder = forwarder("c", server.getPort());
         var answers = IntStream.range(0, 300).mapToObj(i -> forwarder.ask(LEADER, proposal(i))).toList();
         for (int i = 0; i < answers.size(); i++) {
-            assertThat(answers.get(i).get(50, TimeUnit.SECONDS)).isEqualTo(switch (i % 3) {
+            assertThat(answers.get(i).get(scaled(50), TimeUnit.SECONDS)).isEqualTo(switch (i % 3) {
                 case 0 -> new Decision.Decided(i, OUTCOME);
                 case 1 -> new Decision.NotAppended("not here " + i, true);
                 default -> new Decision.Unclear("who knows " + i);
@@ -67,7 +68,7 @@ class ForwarderTest {
     @Test
     void aLeaderThatIsDownHasDoneNothing() throws Exception {
         var forwarder = forwarder("c", freePort());
-        assertThat(forwarder.ask(LEADER, proposal(1)).get(50, TimeUnit.SECONDS))
+        assertThat(forwarder.ask(LEADER, proposal(1)).get(scaled(50), TimeUnit.SECONDS))
                 .isInstanceOfSatisfying(Decision.NotAppended.class, d -> assertThat(d.retry()).isTrue());
     }
 
@@ -75,7 +76,7 @@ class ForwarderTest {
     void aLeaderThatTakesConnectionsButSaysNothingHasDoneNothing() throws Exception {
         try (var silent = new ServerSocket(0, 10, HERE)) {
             var forwarder = forwarder("c", silent.getLocalPort(), Duration.ofMillis(100));
-            assertThat(forwarder.ask(LEADER, proposal(1)).get(50, TimeUnit.SECONDS))
+            assertThat(forwarder.ask(LEADER, proposal(1)).get(scaled(50), TimeUnit.SECONDS))
                     .isInstanceOf(Decision.NotAppended.class);
         }
     }
@@ -90,9 +91,9 @@ class ForwarderTest {
         });
         var forwarder = forwarder("c", port);
         var answer = forwarder.ask(LEADER, proposal(1));
-        assertThat(received.poll(50, TimeUnit.SECONDS)).isEqualTo(proposal(1));
-        first.shutdownNow().awaitTermination(50, TimeUnit.SECONDS);
-        assertThat(answer.get(50, TimeUnit.SECONDS)).isInstanceOf(Decision.Unclear.class);
+        assertThat(received.poll(scaled(50), TimeUnit.SECONDS)).isEqualTo(proposal(1));
+        first.shutdownNow().awaitTermination(scaled(50), TimeUnit.SECONDS);
+        assertThat(answer.get(scaled(50), TimeUnit.SECONDS)).isInstanceOf(Decision.Unclear.class);
         serve("c", port, proposal -> CompletableFuture.completedFuture(new Decision.Decided(9, OUTCOME)));
         assertThat(untilDecided(forwarder)).isEqualTo(new Decision.Decided(9, OUTCOME));
     }
@@ -108,9 +109,9 @@ class ForwarderTest {
         });
         var forwarder = forwarder("c", server.getPort());
         var answer = forwarder.ask(LEADER, proposal(1));
-        assertThat(received.poll(50, TimeUnit.SECONDS)).isEqualTo(proposal(1));
+        assertThat(received.poll(scaled(50), TimeUnit.SECONDS)).isEqualTo(proposal(1));
         forwarder.suspect(LEADER);
-        assertThat(answer.get(50, TimeUnit.SECONDS)).isInstanceOf(Decision.Unclear.class);
+        assertThat(answer.get(scaled(50), TimeUnit.SECONDS)).isInstanceOf(Decision.Unclear.class);
         assertThat(untilDecided(forwarder)).isEqualTo(new Decision.Decided(9, OUTCOME));
     }
 
@@ -122,17 +123,17 @@ class ForwarderTest {
             return CompletableFuture.completedFuture(new Decision.Decided(9, OUTCOME));
         });
         var forwarder = forwarder("another", server.getPort());
-        assertThat(forwarder.ask(LEADER, proposal(1)).get(50, TimeUnit.SECONDS))
+        assertThat(forwarder.ask(LEADER, proposal(1)).get(scaled(50), TimeUnit.SECONDS))
                 .isInstanceOfSatisfying(Decision.Unclear.class,
                         d -> assertThat(d.why()).contains("belongs to cluster c, not to another"));
         assertThat(received).isEmpty();
     }
 
     private static Decision untilDecided(Forwarder forwarder) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(50);
-        Decision last = forwarder.ask(LEADER, proposal(2)).get(50, TimeUnit.SECONDS);
+        long deadline = System.nanoTime() + scaled(TimeUnit.SECONDS.toNanos(50));
+        Decision last = forwarder.ask(LEADER, proposal(2)).get(scaled(50), TimeUnit.SECONDS);
         while (last instanceof Decision.NotAppended && System.nanoTime() < deadline) {
-            last = forwarder.ask(LEADER, proposal(2)).get(50, TimeUnit.SECONDS);
+            last = forwarder.ask(LEADER, proposal(2)).get(scaled(50), TimeUnit.SECONDS);
         }
         return last;
     }
