@@ -1,5 +1,6 @@
 package io.fci.guard;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.linux.BootClock;
@@ -16,7 +17,7 @@ class DeadlineWatchTest {
         for (long ahead : new long[]{-1_000_000_000L, 30_000_000, 60_000_000}) {
             long deadline = BootClock.now() + ahead;
             watch.until(deadline);
-            assertThat(woken.poll(30, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(deadline);
+            assertThat(woken.poll(scaled(30), TimeUnit.SECONDS)).isGreaterThanOrEqualTo(deadline);
         }
         assertThat(woken).isEmpty();
     }
@@ -32,6 +33,6 @@ class DeadlineWatchTest {
         }
         long deadline = BootClock.now() + 10_000_000;
         watch.until(deadline);
-        assertThat(woken.poll(30, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(deadline);
+        assertThat(woken.poll(scaled(30), TimeUnit.SECONDS)).isGreaterThanOrEqualTo(deadline);
     }
 }

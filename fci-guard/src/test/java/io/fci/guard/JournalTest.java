@@ -1,5 +1,6 @@
 package io.fci.guard;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.protocol.Claim;
@@ -33,7 +34,7 @@ class JournalTest {
     @AfterEach
     void stopLauncher() throws InterruptedException {
         launcher.destroy();
-        boolean exited = launcher.waitFor(30, TimeUnit.SECONDS);
+        boolean exited = launcher.waitFor(scaled(30), TimeUnit.SECONDS);
         launcher.destroyForcibly();
         assertThat(exited).isTrue();
     }
@@ -116,7 +117,7 @@ class JournalTest {
     }
 
     private List<String> linesAtExit() throws IOException, InterruptedException {
-        assertThat(launcher.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(launcher.waitFor(scaled(60), TimeUnit.SECONDS)).isTrue();
         return Files.readAllLines(stderr());
     }
 }

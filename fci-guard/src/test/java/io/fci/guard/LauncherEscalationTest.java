@@ -1,5 +1,6 @@
 package io.fci.guard;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -63,7 +64,7 @@ class LauncherEscalationTest {
     void stop() throws InterruptedException {
         if (launcher != null) {
             launcher.toHandle().destroy();
-            assertThat(launcher.waitFor(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(launcher.waitFor(scaled(20), TimeUnit.SECONDS)).isTrue();
         }
     }
 

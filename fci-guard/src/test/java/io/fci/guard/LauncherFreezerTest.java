@@ -1,5 +1,6 @@
 package io.fci.guard;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -48,7 +49,7 @@ class LauncherFreezerTest {
     void stop() throws InterruptedException {
         if (launcher != null) {
             launcher.toHandle().destroy();
-            assertThat(launcher.waitFor(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(launcher.waitFor(scaled(20), TimeUnit.SECONDS)).isTrue();
         }
     }
 
@@ -62,7 +63,7 @@ class LauncherFreezerTest {
         send("D " + expiry);
 
         Deadline.until("the unfenced groups are killed", 10_000, () -> !unlisted.isAlive() && !unfenced.isAlive());
-        assertThat(brief.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(brief.waitFor(scaled(10), TimeUnit.SECONDS)).isTrue();
         assertThat(uptime()).isGreaterThanOrEqualTo(expiry + 200);
         assertThat(database.isAlive()).isTrue();
         assertThat(frozen()).isTrue();
@@ -78,7 +79,7 @@ class LauncherFreezerTest {
         // The kill of this group proves that the launcher has acted on the lines.
         var witness = group("witness", "");
         send("D " + (uptime() + HOUR) + "\nD " + uptime() + "V");
-        assertThat(witness.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(witness.waitFor(scaled(10), TimeUnit.SECONDS)).isTrue();
         assertThat(frozen()).isTrue();
 
         send("D " + (uptime() + HOUR));
@@ -94,8 +95,8 @@ class LauncherFreezerTest {
         long woke = uptime();
         send("D %d %d %d 100".formatted(past, past, past));
 
-        assertThat(unlisted.waitFor(10, TimeUnit.SECONDS)).isTrue();
-        assertThat(orders.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(unlisted.waitFor(scaled(10), TimeUnit.SECONDS)).isTrue();
+        assertThat(orders.waitFor(scaled(10), TimeUnit.SECONDS)).isTrue();
         assertThat(uptime()).isGreaterThanOrEqualTo(woke + 100);
     }
 
@@ -106,7 +107,7 @@ class LauncherFreezerTest {
         long woke = uptime();
         send("D %d %d %d 100\nS".formatted(past, past, past));
 
-        assertThat(orders.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(orders.waitFor(scaled(10), TimeUnit.SECONDS)).isTrue();
         assertThat(uptime()).isGreaterThanOrEqualTo(woke + 150);
     }
 

@@ -1,5 +1,6 @@
 package io.fci.guard;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.testbed.Deadline;
@@ -41,7 +42,7 @@ class LauncherLinesTest {
     @AfterEach
     void end() throws InterruptedException {
         launcher.destroy();
-        assertThat(launcher.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(launcher.waitFor(scaled(20), TimeUnit.SECONDS)).isTrue();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.fci.guard;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -379,7 +380,7 @@ class LauncherTest {
                     .start();
             Deadline.until("it runs there", 5_000, () -> GuardNode.became(unit.pid(), "sleep"));
             Shell.run("kill", "-KILL", Files.readString(number).strip());
-            assertThat(unit.waitFor(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(unit.waitFor(scaled(10), TimeUnit.SECONDS)).isTrue();
             assertThat(units.resolve("cgroup.freeze")).content().as("what is started late stands still")
                     .isEqualTo("1\n");
         } finally {
@@ -393,7 +394,7 @@ class LauncherTest {
     /// One that does not end by TERM is not left behind: it would hold the output of this build open for ever.
     private static void end(Process launcher) throws InterruptedException {
         launcher.destroy();
-        boolean ended = launcher.waitFor(20, TimeUnit.SECONDS);
+        boolean ended = launcher.waitFor(scaled(20), TimeUnit.SECONDS);
         launcher.destroyForcibly();
         assertThat(ended).as("the launcher ends by TERM").isTrue();
     }
@@ -474,7 +475,7 @@ class LauncherTest {
                 ProcessHandle.current().info().command().orElseThrow(), "--enable-native-access=ALL-UNNAMED", "-cp",
                 Path.of("target/classes").toAbsolutePath().toString(), "io.fci.guard.Guard").redirectErrorStream(true)
                 .start();
-        assertThat(launcher.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(launcher.waitFor(scaled(20), TimeUnit.SECONDS)).isTrue();
         assertThat(launcher.exitValue()).isEqualTo(78);
         assertThat(new String(launcher.getInputStream().readAllBytes()))
                 .endsWith(" ERROR fci-guard: Invalid configuration: error=\"key 'lease.address' is missing\"\n")

@@ -1,5 +1,6 @@
 package io.fci.guard;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.GuardExecutor;
@@ -91,7 +92,7 @@ class OrderlyEndTest {
     void aShutdownDuringASuspensionSendsNoSignalAndDoesNotWait() throws InterruptedException {
         lease.suspend(0);
         var shutdown = shutDown();
-        shutdown.join(TIMEOUT_MILLIS);
+        shutdown.join(scaled(TIMEOUT_MILLIS));
         assertThat(shutdown.isAlive()).isFalse();
         assertThat(executor.hasMainProcess()).isTrue();
     }
@@ -106,7 +107,7 @@ class OrderlyEndTest {
 
         lease.until(1, 700 * SECOND);
         now.addAndGet(4 * SECOND);
-        shutdown.join(TIMEOUT_MILLIS);
+        shutdown.join(scaled(TIMEOUT_MILLIS));
         assertThat(shutdown.isAlive()).isFalse();
         Deadline.until("the exit is reported", TIMEOUT_MILLIS,
                 () -> events.contains(new ToDaemon.Exited("orders", 7, "web", pid, 0, 15)));

@@ -1,5 +1,6 @@
 package io.fci.guard.executor;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -62,7 +63,8 @@ class HangingStorageTest {
         lease.until(1, Long.MAX_VALUE);
         executor = new GuardExecutor(LoopbackMachine.in(home), Profile.LAN, lease, new Reaper(_ -> {}), home, home,
                 new LeaseFiles(home, lease, _ -> {}), _ -> {}, FencingMechanisms.NONE, _ -> {});
-        assertThat(perform(new HandsRequest.Open(ORDERS)).get(20, TimeUnit.SECONDS)).isEqualTo(new HandsAnswer.Done());
+        assertThat(perform(new HandsRequest.Open(ORDERS)).get(scaled(20), TimeUnit.SECONDS))
+                .isEqualTo(new HandsAnswer.Done());
     }
 
     @AfterEach
@@ -90,14 +92,14 @@ class HangingStorageTest {
     }
 
     private static String sentence(CompletableFuture<HandsAnswer> answer) throws Exception {
-        return ((HandsAnswer.Refused) answer.get(60, TimeUnit.SECONDS)).sentence();
+        return ((HandsAnswer.Refused) answer.get(scaled(60), TimeUnit.SECONDS)).sentence();
     }
 
     @Test
     void startsThatHangFailAndHoldUpNoOther() throws Exception {
         var first = start("first", storage.resolve("first"));
         var many = IntStream.range(0, MANY).mapToObj(i -> start("r" + i, storage.resolve("p" + i))).toList();
-        assertThat(start("true", Path.of("/bin/true")).get(60, TimeUnit.SECONDS))
+        assertThat(start("true", Path.of("/bin/true")).get(scaled(60), TimeUnit.SECONDS))
                 .isInstanceOf(HandsAnswer.Spawned.class);
         assertThat(sentence(first)).isEqualTo("this node timed out checking for " + storage.resolve("first"));
         for (var each : many) {
@@ -110,14 +112,14 @@ class HangingStorageTest {
         var starts = List.<HandsRequest.Start>of(ExecutorFixture.program(ORDERS, "slow", new HandsRequest.Started(),
                 storage.resolve("slow").toString()));
         var answer = perform(new HandsRequest.OpenAndStart(new HandsRequest.Open(ORDERS), starts));
-        var steps = ((HandsAnswer.Steps) answer.get(60, TimeUnit.SECONDS)).steps();
+        var steps = ((HandsAnswer.Steps) answer.get(scaled(60), TimeUnit.SECONDS)).steps();
         assertThat(ExecutorFixture.refusal(steps.getLast().answer())).isEqualTo(HandsReason.BUSY);
     }
 
     @Test
     void lookingForNeedsHoldsUpNoStart() throws Exception {
         var many = IntStream.range(0, MANY).mapToObj(i -> look(storage.resolve("d" + i))).toList();
-        assertThat(start("true", Path.of("/bin/true")).get(60, TimeUnit.SECONDS))
+        assertThat(start("true", Path.of("/bin/true")).get(scaled(60), TimeUnit.SECONDS))
                 .isInstanceOf(HandsAnswer.Spawned.class);
         for (var each : many) {
             assertThat(sentence(each)).containsAnyOf("timed out checking for", "too many file checks");

@@ -3,6 +3,7 @@ package io.fci.guard.executor;
 import static io.fci.guard.executor.ExecutorFixture.program;
 import static io.fci.guard.executor.ExecutorFixture.refusal;
 import static io.fci.guard.executor.ExecutorFixture.until;
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -259,7 +260,7 @@ class KernelSuspensionTest {
 
         private static void assertEchoes(Socket... sockets) throws IOException {
             for (var socket : sockets) {
-                socket.setSoTimeout(ExecutorFixture.TIMEOUT_MILLIS);
+                socket.setSoTimeout((int) scaled(ExecutorFixture.TIMEOUT_MILLIS));
                 socket.getOutputStream().write('x');
                 assertThat(socket.getInputStream().read()).isEqualTo('x');
             }

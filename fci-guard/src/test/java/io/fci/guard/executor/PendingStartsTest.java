@@ -1,5 +1,6 @@
 package io.fci.guard.executor;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.ownership.FencingMechanisms;
@@ -81,7 +82,7 @@ class PendingStartsTest {
             }
         });
         try {
-            launching.orTimeout(1, TimeUnit.MINUTES).join();
+            launching.orTimeout(scaled(1), TimeUnit.MINUTES).join();
             assertRefused(send(UNDO, () -> {}).join(), HandsReason.BUSY);
             assertThat(executor.owesStopActions()).isTrue();
         } finally {
@@ -115,6 +116,6 @@ class PendingStartsTest {
             }
             return true;
         }, answer::complete);
-        return answer.orTimeout(1, TimeUnit.MINUTES);
+        return answer.orTimeout(scaled(1), TimeUnit.MINUTES);
     }
 }

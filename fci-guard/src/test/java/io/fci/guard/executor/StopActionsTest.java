@@ -1,5 +1,6 @@
 package io.fci.guard.executor;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.ownership.FencingMechanisms;
@@ -67,7 +68,7 @@ class StopActionsTest {
             throws ExecutionException, InterruptedException, TimeoutException {
         var answer = new CompletableFuture<HandsAnswer>();
         executor.perform(request, answer::complete);
-        return answer.get(20, TimeUnit.SECONDS);
+        return answer.get(scaled(20), TimeUnit.SECONDS);
     }
 
     private void start(String resource, String work, String undo)
@@ -185,7 +186,7 @@ class StopActionsTest {
                 answer -> assertThat(answer).isEqualTo(new HandsAnswer.Said(false, "it has exited")),
                 answer -> assertThat(answer).isInstanceOfSatisfying(HandsAnswer.Refused.class,
                         refused -> assertThat(refused.reason()).isEqualTo(HandsReason.NOT_RUNNING)));
-        assertThat(events.poll(10, TimeUnit.SECONDS)).isInstanceOfSatisfying(ToDaemon.Exited.class,
+        assertThat(events.poll(scaled(10), TimeUnit.SECONDS)).isInstanceOfSatisfying(ToDaemon.Exited.class,
                 exited -> assertThat(exited.status()).isEqualTo(3));
         assertThat(undo("disk")).isEqualTo(new HandsAnswer.Examined(0, 0, false, ""));
         end("disk");
@@ -283,7 +284,7 @@ class StopActionsTest {
     void startAndStopCommandsExtendTheirTimeouts() throws ExecutionException, InterruptedException, TimeoutException {
         var extend = "echo 600000000 > $FCI_EXTEND_TIMEOUT_FILE; ";
         start("disk", extend + "exec sleep 1000", extend + "sleep 3.5");
-        assertThat(events.poll(20, TimeUnit.SECONDS)).isInstanceOfSatisfying(ToDaemon.TimeoutExtended.class,
+        assertThat(events.poll(scaled(20), TimeUnit.SECONDS)).isInstanceOfSatisfying(ToDaemon.TimeoutExtended.class,
                 extended -> assertThat(extended.millis()).isBetween(1L, 600_000L));
         assertThat(ask(new HandsRequest.Undo(ORDERS, "disk", 3_000)))
                 .isEqualTo(new HandsAnswer.Examined(0, 0, false, ""));
@@ -299,7 +300,7 @@ class StopActionsTest {
         executor.keep(new ToGuard.Keep(new Claim(1, "a", 7), "disk", Optional.of("online")));
         var answer = new CompletableFuture<HandsAnswer>();
         executor.perform(new HandsRequest.TakeOver(1, 0), answer::complete);
-        assertThat(((HandsAnswer.TakenOver) answer.get(20, TimeUnit.SECONDS)).kept()).extracting(Kept::memo)
+        assertThat(((HandsAnswer.TakenOver) answer.get(scaled(20), TimeUnit.SECONDS)).kept()).extracting(Kept::memo)
                 .containsExactly("online", Kept.UNFINISHED);
     }
 

@@ -5,6 +5,7 @@ import static io.fci.guard.executor.ExecutorFixture.program;
 import static io.fci.guard.executor.ExecutorFixture.refusal;
 import static io.fci.guard.executor.ExecutorFixture.shell;
 import static io.fci.guard.executor.ExecutorFixture.until;
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.ownership.OpenEpoch;
@@ -549,7 +550,7 @@ class SuspensionTest {
         assertThat(guard.fenced).isNotDone();
 
         guard.expire();
-        assertThat(guard.fenced.get(1, TimeUnit.MINUTES)).startsWith(ordersId + " was not stopped within");
+        assertThat(guard.fenced.get(scaled(1), TimeUnit.MINUTES)).startsWith(ordersId + " was not stopped within");
         assertThat(isStopped(orders)).isFalse();
     }
 
@@ -631,7 +632,7 @@ class SuspensionTest {
                 new HandsRequest.Completed(List.of("/usr/bin/test", "-e", run.resolve("done").toString()), 1_000),
                 "/bin/true"));
         kill(orders);
-        assertThat(guard.fenced.get(1, TimeUnit.MINUTES)).contains("resource 'disk' is not cleaned up");
+        assertThat(guard.fenced.get(scaled(1), TimeUnit.MINUTES)).contains("resource 'disk' is not cleaned up");
         assertThat(isStopped(orders)).isFalse();
         Files.createFile(run.resolve("done"));
         skipUntil(() -> isStopped(orders));
@@ -662,7 +663,7 @@ class SuspensionTest {
         until("the teardown has come to the stop actions", () -> !Files.exists(guard.file("leases", other)));
         assertThat(report).isNotDone();
         Files.createFile(run.resolve("done"));
-        report.get(1, TimeUnit.MINUTES);
+        report.get(scaled(1), TimeUnit.MINUTES);
         assertThat(Files.readAllLines(run.resolve("runs"))).hasSize(1);
         assertThat(isStopped(orders)).isFalse();
         assertThat(guard.executor.groups().list()).isEmpty();

@@ -1,5 +1,6 @@
 package io.fci.guard.executor;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.ownership.FencingMechanisms;
@@ -221,7 +222,8 @@ class TeardownWorkerTest {
                 _ -> fenced.completeExceptionally(new AssertionError("verified")),
                 fenced::complete);
         teardown.begin(new TeardownWorker.Loss(3, LeaseLossReason.NO_QUORUM, "a test", BootClock.now(), 50_000_000));
-        assertThat(fenced.get(10, TimeUnit.SECONDS)).contains("incarnation 3 (a test) was not torn down within 50 ms",
+        assertThat(fenced.get(scaled(10), TimeUnit.SECONDS)).contains(
+                "incarnation 3 (a test) was not torn down within 50 ms",
                 "orders.7/web is busy");
     }
 
@@ -261,7 +263,7 @@ class TeardownWorkerTest {
     private static HandsAnswer ask(GuardExecutor executor, HandsRequest.Claimed request) throws Exception {
         var answer = new CompletableFuture<HandsAnswer>();
         executor.perform(request, answer::complete);
-        return answer.get(20, TimeUnit.SECONDS);
+        return answer.get(scaled(20), TimeUnit.SECONDS);
     }
 
     private static HandsReason refusal(HandsAnswer answer) {

@@ -1,5 +1,6 @@
 package io.fci.guard.executor;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.ownership.FencingMechanisms;
@@ -48,7 +49,7 @@ class TermsTest {
     private HandsAnswer ask(HandsRequest.Claimed request) throws Exception {
         var answer = new CompletableFuture<HandsAnswer>();
         executor.perform(request, answer::complete);
-        return answer.get(20, TimeUnit.SECONDS);
+        return answer.get(scaled(20), TimeUnit.SECONDS);
     }
 
     private HandsAnswer start(HandsRequest.Terms terms, String script) throws Exception {
@@ -59,7 +60,7 @@ class TermsTest {
 
     private List<String> said(HandsRequest.Terms terms, String script) throws Exception {
         assertThat(start(terms, script)).isInstanceOf(HandsAnswer.Spawned.class);
-        assertThat(events.poll(10, TimeUnit.SECONDS)).isInstanceOf(ToDaemon.Exited.class);
+        assertThat(events.poll(scaled(10), TimeUnit.SECONDS)).isInstanceOf(ToDaemon.Exited.class);
         return Files.readAllLines(home.resolve("output/orders/web.log"));
     }
 

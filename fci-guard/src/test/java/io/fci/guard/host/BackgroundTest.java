@@ -1,5 +1,6 @@
 package io.fci.guard.host;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -104,7 +105,7 @@ class BackgroundTest {
     private HandsAnswer ask(HandsRequest.Claimed request) throws Exception {
         var answer = new CompletableFuture<HandsAnswer>();
         executor.perform(request, answer::complete);
-        return answer.get(40, TimeUnit.SECONDS);
+        return answer.get(scaled(40), TimeUnit.SECONDS);
     }
 
     private long start(Optional<String> named, String... command) throws Exception {
@@ -137,7 +138,7 @@ class BackgroundTest {
         long main = main();
         assertThat(Files.readString(pidFile).strip()).isEqualTo(Long.toString(main)).isNotEqualTo("" + first);
         signal(main, "KILL");
-        assertThat(events.poll(30, TimeUnit.SECONDS)).as("although its worker is left")
+        assertThat(events.poll(scaled(30), TimeUnit.SECONDS)).as("although its worker is left")
                 .isEqualTo(new ToDaemon.Exited("orders", 7, "web", first, -1, 0));
     }
 
@@ -152,7 +153,7 @@ class BackgroundTest {
             assertThat(events.poll()).isEqualTo(new ToDaemon.HandedOver("orders", 7, "web"));
             assertThat(events).isEmpty();
             assertThat(ask(new HandsRequest.Signal(ORDERS, "web", 15))).isEqualTo(new HandsAnswer.Done());
-            assertThat(events.poll(30, TimeUnit.SECONDS))
+            assertThat(events.poll(scaled(30), TimeUnit.SECONDS))
                     .isEqualTo(new ToDaemon.Exited("orders", 7, "web", first, -1, 0));
             assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
         }
@@ -168,10 +169,11 @@ class BackgroundTest {
     @Test
     void whoeverLeavesNothingIsOver() throws Exception {
         long pid = start(Optional.empty(), "/bin/true");
-        assertThat(events.poll(30, TimeUnit.SECONDS)).isEqualTo(
+        assertThat(events.poll(scaled(30), TimeUnit.SECONDS)).isEqualTo(
                 new ToDaemon.Exited("orders", 7, "web", pid, ToDaemon.Exited.NOTHING_LEFT, 0));
         pid = start(Optional.empty(), "/bin/false");
-        assertThat(events.poll(30, TimeUnit.SECONDS)).isEqualTo(new ToDaemon.Exited("orders", 7, "web", pid, 1, 0));
+        assertThat(events.poll(scaled(30), TimeUnit.SECONDS))
+                .isEqualTo(new ToDaemon.Exited("orders", 7, "web", pid, 1, 0));
     }
 
     /// Anybody may write a number into a file.
@@ -215,7 +217,7 @@ class BackgroundTest {
                     List.of("/bin/sh", "-c", "echo $FCI_CONTAINMENT:$XDG_SESSION_CLASS"),
                     Map.of("FCI_CONTAINMENT", mode), Optional.empty(), Optional.empty(), new HandsRequest.Started(),
                     HandsRequest.Terms.usual()));
-            assertThat(events.poll(20, TimeUnit.SECONDS)).isInstanceOf(ToDaemon.Exited.class);
+            assertThat(events.poll(scaled(20), TimeUnit.SECONDS)).isInstanceOf(ToDaemon.Exited.class);
             assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
         }
         assertThat(Files.readAllLines(home.resolve("output/orders/web.log"))).contains("enforce:none", "warn:");
@@ -227,7 +229,7 @@ class BackgroundTest {
         var terms = new HandsRequest.Terms(List.of(file.toString()), Map.of(), OptionalInt.empty(), 0, 0);
         ask(new HandsRequest.Spawn(ORDERS, "web", List.of("/bin/true"), Map.of(), Optional.of("nobody"),
                 Optional.of("/tmp/"), new HandsRequest.Started(), terms));
-        assertThat(events.poll(20, TimeUnit.SECONDS)).isInstanceOf(ToDaemon.Exited.class);
+        assertThat(events.poll(scaled(20), TimeUnit.SECONDS)).isInstanceOf(ToDaemon.Exited.class);
         assertThat(Files.readAllLines(home.resolve("output/orders/web.log")))
                 .filteredOn(line -> line.startsWith("AT_EXECFN")).singleElement().asString().endsWith("/bin/true");
     }

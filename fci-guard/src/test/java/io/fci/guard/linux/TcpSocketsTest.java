@@ -1,5 +1,6 @@
 package io.fci.guard.linux;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -22,7 +23,7 @@ class TcpSocketsTest {
         static Pair on(String address) throws IOException {
             try (var listening = new ServerSocket(0, 1, InetAddress.ofLiteral(address))) {
                 var client = new Socket(listening.getInetAddress(), listening.getLocalPort());
-                client.setSoTimeout(30_000);
+                client.setSoTimeout((int) scaled(30_000));
                 return new Pair(client, listening.accept());
             }
         }
@@ -60,7 +61,7 @@ class TcpSocketsTest {
                 var client = new Socket(InetAddress.ofLiteral("127.99.0.3"), listening.getLocalPort());
                 var server = listening.accept();
                 var sockets = TcpSockets.open()) {
-            client.setSoTimeout(30_000);
+            client.setSoTimeout((int) scaled(30_000));
             assertThat(server.isConnected()).isTrue();
             assertThat(sockets.destroy(InetAddress.ofLiteral("127.99.0.3"))).isEqualTo(1);
             assertThatThrownBy(() -> client.getInputStream().read()).hasMessageContaining("reset");

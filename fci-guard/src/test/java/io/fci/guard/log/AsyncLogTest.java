@@ -1,5 +1,6 @@
 package io.fci.guard.log;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.BlockingQueue;
@@ -14,7 +15,7 @@ class AsyncLogTest {
     private final BlockingQueue<LogEntry> written = new LinkedBlockingQueue<>();
 
     private LogEntry next() throws InterruptedException {
-        return written.poll(20, TimeUnit.SECONDS);
+        return written.poll(scaled(20), TimeUnit.SECONDS);
     }
 
     @Test

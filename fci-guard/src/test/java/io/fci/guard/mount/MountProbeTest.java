@@ -1,5 +1,6 @@
 package io.fci.guard.mount;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -48,7 +49,7 @@ class MountProbeTest {
             assertThat(shell.inputReader().readLine()).isEqualTo("closed");
             assertThat(MountProbe.activeMount(spec, true)).isEqualTo(Optional.empty());
         } finally {
-            shell.waitFor(Duration.ofMinutes(1));
+            shell.waitFor(scaled(Duration.ofMinutes(1)));
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.fci.guard.testbed;
 
+import static io.fci.testing.TestTimeouts.scaled;
+
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
@@ -8,7 +10,7 @@ public final class Deadline {
     private Deadline() {}
 
     public static void until(String what, long millis, Callable<Boolean> holds) throws Exception {
-        long end = System.nanoTime() + millis * 1_000_000L;
+        long end = System.nanoTime() + scaled(millis * 1_000_000L);
         while (true) {
             // Read before the look: whoever stood still himself until it was too late looks once more.
             boolean late = System.nanoTime() > end;

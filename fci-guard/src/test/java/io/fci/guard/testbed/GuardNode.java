@@ -1,5 +1,7 @@
 package io.fci.guard.testbed;
 
+import static io.fci.testing.TestTimeouts.scaled;
+
 import io.fci.guard.protocol.Profile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -125,7 +127,7 @@ public final class GuardNode implements AutoCloseable {
     public void close() throws IOException {
         launcher.destroy();
         try {
-            if (!launcher.waitFor(20, TimeUnit.SECONDS)) {
+            if (!launcher.waitFor(scaled(20), TimeUnit.SECONDS)) {
                 launcher.destroyForcibly();
                 throw new AssertionError("the launcher did not end within 20 s of TERM");
             }

@@ -1,5 +1,6 @@
 package io.fci.guard.executor.address;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.GuardExecutor;
@@ -86,6 +87,6 @@ class AddressStopTest {
             }
             return true;
         }, answer::complete);
-        return answer.orTimeout(1, TimeUnit.MINUTES);
+        return answer.orTimeout(scaled(1), TimeUnit.MINUTES);
     }
 }

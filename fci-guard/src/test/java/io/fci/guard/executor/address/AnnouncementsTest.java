@@ -1,5 +1,6 @@
 package io.fci.guard.executor.address;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.ownership.AuthorizedSteps;
@@ -68,7 +69,7 @@ class AnnouncementsTest {
         hands[0].add(open, add(2, 10), Authorizer.Step::run);
         Deadline.until("the second announcement", 10_000, () -> !states.isEmpty());
         assertThat(states).containsExactly(Thread.State.BLOCKED);
-        removing.getFirst().join(10_000);
+        removing.getFirst().join(scaled(10_000));
         assertThat(open.addresses()).isEmpty();
     }
 

@@ -1,5 +1,6 @@
 package io.fci.guard.executor.probe;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.GuardExecutor;
@@ -45,7 +46,7 @@ class NeedsTest {
     private HandsAnswer ask(String kind, Object name) throws Exception {
         var answer = new CompletableFuture<HandsAnswer>();
         executor.perform(new HandsRequest.Need(kind, name.toString()), answer::complete);
-        return answer.get(20, TimeUnit.SECONDS);
+        return answer.get(scaled(20), TimeUnit.SECONDS);
     }
 
     private String lack(String kind, Object name) throws Exception {
@@ -91,7 +92,7 @@ class NeedsTest {
                         new HandsRequest.Terms(
                                 files, Map.of(), OptionalInt.empty(), 0, 0)),
                         answer::complete));
-        return ((HandsAnswer.Refused) answer.get(20, TimeUnit.SECONDS)).sentence();
+        return ((HandsAnswer.Refused) answer.get(scaled(20), TimeUnit.SECONDS)).sentence();
     }
 
     /// A daemon of a later release may ask for more than this guard knows.

@@ -1,5 +1,6 @@
 package io.fci.guard.executor.process;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.executor.GuardExecutor;
@@ -69,7 +70,7 @@ class BadProgramsTest {
     private HandsAnswer ask(HandsRequest.Claimed request) throws Exception {
         var answer = new CompletableFuture<HandsAnswer>();
         executor.perform(request, answer::complete);
-        return answer.get(60, TimeUnit.SECONDS);
+        return answer.get(scaled(60), TimeUnit.SECONDS);
     }
 
     private HandsRequest.Spawn program(Map<String, String> environment, HandsRequest.Terms terms,
@@ -191,7 +192,7 @@ class BadProgramsTest {
         var argv = new ArrayList<>(List.of("/bin/sh", "-c", "printf '%s\\0' \"$@\"; exec env -0", "-n"));
         argv.addAll(AWKWARD);
         start(program(environment, terms, argv));
-        assertThat(events.poll(20, TimeUnit.SECONDS)).isInstanceOf(ToDaemon.Exited.class);
+        assertThat(events.poll(scaled(20), TimeUnit.SECONDS)).isInstanceOf(ToDaemon.Exited.class);
         var arrived = Arrays.asList(Files.readString(output(), StandardCharsets.UTF_8).split("\0", -1));
         assertThat(arrived.subList(0, AWKWARD.size())).isEqualTo(AWKWARD);
         assertThat(arrived).contains("OCF_RESKEY_one=a\nb `touch run` $(touch run) '\" -- ", "EMPTY=",

@@ -1,5 +1,6 @@
 package io.fci.guard.executor.process;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.linux.Child;
@@ -26,7 +27,7 @@ class ReaperTest {
             var ended = new CompletableFuture<Child.Ending>();
             new Reaper(news, _ -> {}).watch(new Launch(List.of("/bin/sh", "-c", "exit 3"), List.of(),
                     Optional.of(Path.of("/dev/null")), Optional.empty()).start(), ended::complete);
-            assertThat(ended.get(20, TimeUnit.SECONDS)).isEqualTo(new Child.Ending(3, 0));
+            assertThat(ended.get(scaled(20), TimeUnit.SECONDS)).isEqualTo(new Child.Ending(3, 0));
         } finally {
             news.remove(stale.descriptor());
             stale.descriptor().close();

@@ -1,5 +1,6 @@
 package io.fci.guard.executor.service;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -76,7 +77,7 @@ class ServicesTest {
     }
 
     private HandsAnswer ask(HandsRequest.Claimed request) throws Exception {
-        return later(request).get(20, TimeUnit.SECONDS);
+        return later(request).get(scaled(20), TimeUnit.SECONDS);
     }
 
     private CompletableFuture<HandsAnswer> later(HandsRequest.Claimed request) {
@@ -123,7 +124,8 @@ class ServicesTest {
                 "it has not reported readiness (READY=1); it reports 'Loading 66%'"));
         var ready = later(new HandsRequest.Listen(ORDERS, "web", 60_000));
         say("READY=1|STATUS=Serving");
-        assertThat(ready.get(10, TimeUnit.SECONDS)).isEqualTo(new HandsAnswer.Said(true, "it reports 'Serving'"));
+        assertThat(ready.get(scaled(10), TimeUnit.SECONDS))
+                .isEqualTo(new HandsAnswer.Said(true, "it reports 'Serving'"));
         say("RELOADING=1|STATUS=");
         until(new HandsAnswer.Said(true, "it is reloading its configuration"));
         say("READY=1|FDSTORE=1");
@@ -156,7 +158,7 @@ class ServicesTest {
     }
 
     private long nextExtension() throws InterruptedException {
-        return ((ToDaemon.TimeoutExtended) events.poll(20, TimeUnit.SECONDS)).millis();
+        return ((ToDaemon.TimeoutExtended) events.poll(scaled(20), TimeUnit.SECONDS)).millis();
     }
 
     /// Everybody may read it, and only the guard knows what the files of its node say.
@@ -202,13 +204,14 @@ class ServicesTest {
                     s.sendto(b'READY=1', sys.argv[1])
                 """, socket.toString()).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         try {
-            assertThat(notes.poll(10, TimeUnit.SECONDS)).asString()
+            assertThat(notes.poll(scaled(10), TimeUnit.SECONDS)).asString()
                     .contains("Ignoring sd_notify messages from outside the resource", "resource=web");
             assertThat(said(0).well()).isFalse();
             say("READY=1");
             until(new HandsAnswer.Said(true, "it reports 'here'"));
             ProcessHandle.of(pid).orElseThrow().destroyForcibly();
-            assertThat(events.poll(10, TimeUnit.SECONDS)).isEqualTo(new ToDaemon.Exited("orders", 7, "web", pid, 0, 9));
+            assertThat(events.poll(scaled(10), TimeUnit.SECONDS))
+                    .isEqualTo(new ToDaemon.Exited("orders", 7, "web", pid, 0, 9));
         } finally {
             stranger.destroyForcibly().waitFor();
         }
@@ -227,7 +230,8 @@ class ServicesTest {
         assertThat(events.poll()).isEqualTo(new ToDaemon.HandedOver("orders", 7, "web"));
         assertThat(events).isEmpty();
         ProcessHandle.of(main).orElseThrow().destroyForcibly();
-        assertThat(events.poll(10, TimeUnit.SECONDS)).isEqualTo(new ToDaemon.Exited("orders", 7, "web", first, -1, 0));
+        assertThat(events.poll(scaled(10), TimeUnit.SECONDS))
+                .isEqualTo(new ToDaemon.Exited("orders", 7, "web", first, -1, 0));
     }
 
     private static void needsSystemdNotify() {
