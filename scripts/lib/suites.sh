@@ -39,7 +39,9 @@ need_suites() {
 }
 
 need_databases() {
-  need redis-server:redis-server psql:postgresql-client || return
+  need redis-server:redis-server psql:postgresql-client gcc:gcc || return
+  # The driver tests compile a small library.
+  [ -e /usr/include/dlfcn.h ] || need none:libc6-dev || return
   # The server's programs are not on the path.
   ls /usr/lib/postgresql/*/bin/postgres > /dev/null 2>&1 || need postgres:postgresql
 }

@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the log, and tells it again until it has heard. Per subject one report is under way and at most one waits: a newer
-/// one replaces the one that waits.
+/// Tells the log, and tells it again until it has heard. Per subject one report is under way and at most one waits:
+/// a newer one replaces the one that waits.
 ///
-/// What nothing follows from may be told a little later: an entry of the log costs every node a write to its disk, and what is
-/// urgent would wait for it.
+/// What nothing follows from may be told a little later: an entry of the log costs every node a write to its disk,
+/// and what is urgent would wait for it.
 ///
 /// A start is reported only after the earlier stops of its group, and not while one of its dependants is stopping.
 /// Otherwise the log would see a restarted resource beside dependants that still count as online, and end the outage
