@@ -67,6 +67,9 @@ public final class DaemonTwin {
             if (world.outfit == Outfit.MEMBERSHIP) {
                 new EnrolmentTwin(host, this).schedule();
                 new VoterChangeTwin(world, host, this).schedule();
+            } else if (copy.isPresent()) {
+                // It withdraws a report that the guard is silent, which would keep this node's copy from starting.
+                new EnrolmentTwin(host, this).schedule();
             }
         });
     }
