@@ -32,6 +32,11 @@ interface DriverVerbs {
 
     void rebuild(CopyGoal.Follow primary) throws IOException, InterruptedException;
 
+    /// Why the running rebuild cannot finish, although it keeps trying.
+    default Optional<String> rebuildProblem() {
+        return Optional.empty();
+    }
+
     void promote(long term) throws IOException, InterruptedException;
 
     void demote() throws IOException, InterruptedException;

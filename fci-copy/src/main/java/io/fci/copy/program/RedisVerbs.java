@@ -24,6 +24,8 @@ final class RedisVerbs implements DriverVerbs {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SAVE_TIMEOUT = Duration.ofHours(1);
     private static final long POLL_MILLIS = 50;
+    /// As long as Redis itself waits after a failed snapshot.
+    private static final long SAVE_RETRY_MILLIS = 5_000;
     private static final String DRAIN_MILLIS = "1000";
     /// The variable of `redis-cli`.
     private static final Optional<String> PASSWORD = Optional.ofNullable(System.getenv("REDISCLI_AUTH"));
@@ -31,6 +33,10 @@ final class RedisVerbs implements DriverVerbs {
     private final Path socket = Files.createTempDirectory("fci-redis").resolve("socket");
     private final String node;
     private volatile String owner = "";
+    /// The server holds only what an unfinished rebuild has left, which a repeat need not set aside. It is not stored,
+    /// because an administrator may use the files while the copy is stopped.
+    private volatile boolean rebuilding;
+    private volatile Optional<String> rebuildProblem = Optional.empty();
 
     RedisVerbs(String node) throws IOException {
         this.node = node;
@@ -72,6 +78,10 @@ final class RedisVerbs implements DriverVerbs {
         return call(TIMEOUT, "CONFIG", "GET", name);
     }
 
+    private Path dumpFile() throws IOException {
+        return Path.of(setting("dir"), setting("dbfilename"));
+    }
+
     private Path idFile() throws IOException {
         return Path.of(setting("dir"), "fci.copy");
     }
@@ -79,6 +89,7 @@ final class RedisVerbs implements DriverVerbs {
     @Override
     public void adopt() throws IOException {
         DurableFile.write(idFile(), owner + CopyObservation.randomId() + "\n");
+        rebuilding = false;
     }
 
     @Override
@@ -96,29 +107,60 @@ final class RedisVerbs implements DriverVerbs {
 
     @Override
     public void rebuild(CopyGoal.Follow primary) throws IOException, InterruptedException {
-        if (status().dataId().isEmpty()) {
+        rebuildProblem = Optional.empty();
+        if (!rebuilding && status().dataId().isEmpty()) {
             setDataAside();
         }
         DurableFile.delete(idFile());
+        rebuilding = true;
+        // A diskless load leaves the old dump in place, and a restart would load it.
+        boolean keepsOldDump = setting("appendonly").equals("no") && !setting("repl-diskless-load").equals("disabled");
+        boolean takesSnapshots = !setting("save").isEmpty();
+        if (keepsOldDump && !takesSnapshots) {
+            DurableFile.delete(dumpFile());
+        }
         // A new history makes it ask for all the data. No address leads here meanwhile.
         calls(TIMEOUT,
                 List.of(List.of("REPLICAOF", "NO", "ONE"), List.of("REPLICAOF", NOBODY.getFirst(), NOBODY.getLast())));
         follow(Optional.of(primary));
-        awaitStored();
+        awaitFilesWritten();
+        while (keepsOldDump && takesSnapshots && !saveInBackground()) {
+            rebuildProblem = Optional.of("Redis cannot write its dump; see the server's log");
+            Thread.sleep(SAVE_RETRY_MILLIS);
+            awaitFilesWritten();
+        }
         adopt();
     }
 
-    /// Returns when a restart would load the primary's data. The link is up earlier: Redis rewrites its append-only
-    /// file in the background, and a diskless load leaves the old dump in place.
-    private void awaitStored() throws IOException, InterruptedException {
+    @Override
+    public Optional<String> rebuildProblem() {
+        return rebuildProblem;
+    }
+
+    /// `SAVE` would stop the stream, and the primary would drop a large copy meanwhile.
+    private boolean saveInBackground() throws IOException, InterruptedException {
+        try {
+            call(SAVE_TIMEOUT, "BGSAVE");
+        } catch (IOException e) {
+            // A snapshot that Redis has just begun by itself serves as well.
+            if (!isWritingFiles(info())) {
+                throw e;
+            }
+        }
+        return "ok".equals(awaitFilesWritten().get("rdb_last_bgsave_status"));
+    }
+
+    /// The link is up before Redis has rewritten its append-only file with the primary's data.
+    private Map<String, String> awaitFilesWritten() throws IOException, InterruptedException {
         var info = info();
         while (!"up".equals(info.get("master_link_status")) || isWritingFiles(info)) {
+            if ("err".equals(info.get("aof_last_bgrewrite_status"))) {
+                rebuildProblem = Optional.of("Redis cannot write its append-only file; see the server's log");
+            }
             Thread.sleep(POLL_MILLIS);
             info = info();
         }
-        if ("0".equals(info.get("aof_enabled")) && !setting("repl-diskless-load").equals("disabled")) {
-            call(SAVE_TIMEOUT, "SAVE");
-        }
+        return info;
     }
 
     /// Redis schedules the rewrite again if it fails.
@@ -131,7 +173,7 @@ final class RedisVerbs implements DriverVerbs {
     private void setDataAside() throws IOException {
         var info = info();
         boolean hasKeys = info.keySet().stream().anyMatch(name -> name.matches("db[0-9]+"));
-        var dump = Path.of(setting("dir"), setting("dbfilename"));
+        var dump = dumpFile();
         if (Files.exists(dump) && (!hasKeys || !"0".equals(info.get("aof_enabled")))) {
             DurableFile.sync(Files.move(dump, freeNameBeside(dump)).getParent());
         }

@@ -141,7 +141,7 @@ public final class VerbDriver implements CopyDriver {
                         : seen.dataId.isEmpty() ? CopyReport.Phase.EMPTY : CopyReport.Phase.STANDBY);
         seen.note = problem.isEmpty() && (detached || rebuilding && !report.connected())
                 ? "it does not stream from the primary; if this lasts, see the server's log"
-                : problem;
+                : verbs.rebuildProblem().filter(_ -> rebuilding).orElse(problem);
         if (running.isEmpty() && achieved.orElse(null) instanceof CopyGoal.Seal && !seen.dataId.isEmpty()) {
             seen.offer = Optional.of(new CopyReport.Offer(seen.position, term));
         }

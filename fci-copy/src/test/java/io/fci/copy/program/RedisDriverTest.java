@@ -5,13 +5,16 @@ import static io.fci.core.state.CopyReport.Phase.STANDBY;
 import static io.fci.core.state.CopyReport.Phase.STARTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.copy.testing.Await;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
 import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The roles and the files of Redis copies.
@@ -53,6 +56,58 @@ class RedisDriverTest {
         var found = n2.start().seal().dataId();
         assertThat(group.keys(n2)).containsExactly("earlier");
         assertThat(found).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"APPEND_ONLY, temp-rewriteaof-bg-.*, append-only file", "DISKLESS_LOAD, dump.rdb, dump"})
+    void aCloneThatCannotStoreItsDataStreamsAndSaysSo(RedisGroup.Persistence persistence, String file, String name)
+            throws Exception {
+        group.start(n1, "first");
+        group.use(persistence, n2);
+        var permissions = Files.getPosixFilePermissions(n2.disk);
+        try {
+            try (var write = n2.hold(step -> step.is(RENAME, file))) {
+                n2.start().order(group.follow());
+                write.awaitHeld();
+                group.put(n1, "second");
+                Await.until("the clone streams", () -> group.keys(n2).contains("second"));
+                Files.setPosixFilePermissions(n2.disk, PosixFilePermissions.fromString("r-x------"));
+            }
+            assertThat(n2.await("names the file", status -> status.details().note().contains(name)).dataId()).isEmpty();
+        } finally {
+            Files.setPosixFilePermissions(n2.disk, permissions);
+        }
+        if (persistence == RedisGroup.Persistence.APPEND_ONLY) {
+            // After three failures, Redis would wait for a minute.
+            group.call(n2, "BGREWRITEAOF");
+        }
+        group.awaitCaughtUp(n2);
+        assertThat(n2.status().details().note()).isEmpty();
+    }
+
+    @Test
+    void aRepeatedCloneDoesNotSetThePrimarysDataAside() throws Exception {
+        group.start(n1, "replicated");
+        group.use(RedisGroup.Persistence.APPEND_ONLY, n2);
+        try (var rewrite = n2.hold(step -> step.is(RENAME, "temp-rewriteaof-bg-.*"))) {
+            n2.start().order(group.follow());
+            rewrite.awaitHeld();
+            assertThat(n2.seal().dataId()).isEmpty();
+        }
+        group.attach(n2);
+        assertThat(group.dumpsSetAside(n2)).isEmpty();
+    }
+
+    @Test
+    void aDisklessCloneWithoutPersistenceLeavesNoDumpToLoad() throws Exception {
+        group.start(n1, "replicated");
+        group.use(RedisGroup.Persistence.DISKLESS_LOAD, n2);
+        group.createData(n2, "earlier");
+        n2.start().seal();
+        group.call(n2, "CONFIG", "SET", "save", "");
+        group.attach(n2);
+        assertThat(n2.disk.resolve("dump.rdb")).doesNotExist();
+        assertThat(group.dumpsSetAside(n2)).singleElement().asString().contains("earlier");
     }
 
     @Test
