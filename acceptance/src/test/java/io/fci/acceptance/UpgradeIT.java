@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("upgrade")
 class UpgradeIT {
     private static final Path RELEASES = Path.of(System.getProperty("fci.root"), "target/release");
+    private static final List<String> COMMITS = List.of("6eb0f17", "18084d3", "8e47cbb4", "6bcf2058");
     private static final boolean FULL = Boolean.getBoolean("fci.full");
     private static final Path NEW = Path.of(System.getProperty("fci.root"));
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -33,11 +34,9 @@ class UpgradeIT {
     private Path old;
     private int programs;
 
-    /// The short form leaves the last release to `ReplicatedUpgradeIT`. `-Dupgrade.release=COMMIT` selects one.
+    /// `-Dupgrade.release=COMMIT` selects one.
     static List<String> releases() {
-        var all = List.of("6eb0f17", "18084d3", "8e47cbb4", "6bcf2058");
-        return Optional.ofNullable(System.getProperty("upgrade.release")).map(List::of)
-                .orElse(FULL ? all : all.subList(0, all.size() - 1));
+        return Optional.ofNullable(System.getProperty("upgrade.release")).map(List::of).orElse(COMMITS);
     }
 
     @ParameterizedTest
@@ -51,8 +50,8 @@ class UpgradeIT {
         if (FULL) {
             work("n3");
         }
-        // The short form fails over and rolls back only with the oldest and the newest of its releases.
-        if (FULL || !release.equals("18084d3")) {
+        // The short form fails over and rolls back only with the oldest and the newest release.
+        if (FULL || release.equals(COMMITS.getFirst()) || release.equals(COMMITS.getLast())) {
             failOverAndRollBack();
         }
 
