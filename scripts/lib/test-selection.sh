@@ -27,12 +27,22 @@ source_tree() (
   git read-tree HEAD && git add --all && git write-tree
 )
 
-# open_record [MAVEN OPTIONS]: sets tree, and the directory record.
+# open_record [MAVEN OPTIONS]: sets the directory record.
 # Options can change what a class tests, so they are part of its name.
 open_record() {
   tree=$(source_tree) || { echo "test: --all needs a git checkout" >&2 && return 1; }
   record=$PWD/target/results/${tree:0:12}
   [ $# = 0 ] || record+=-$(printf '%s\n' "$@" | sha256sum | cut -c 1-8)
   mkdir -p "$record" && touch "$record/results" || return
+  earlier_lines=$(wc -l < "$record/results")
+  trap close_record EXIT
   echo "recording each class's result in ${record#"$PWD"/}; repeat this command to resume after an interruption"
+}
+
+# After an edit, nothing tells which sources a class has tested.
+close_record() {
+  [ "$(source_tree)" != "$tree" ] || return 0
+  sed -i "$((earlier_lines + 2)),\$s/ PASSED .*/ PENDING 0 0 0 0s/" "$record/results"
+  echo "test: the sources changed during the run, so its passes are discarded" >&2
+  exit 1
 }

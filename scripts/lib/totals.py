@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Adds up the test reports of all modules."""
 import argparse
+import fnmatch
 import glob
 import os
 import re
@@ -38,8 +39,13 @@ def report_left_out() -> set[str]:
     return set(kinds)
 
 
-def count_reports() -> tuple[Counter[str], set[str]]:
-    """The tests of the last Maven run by result, and the classes that ran without skipping a test."""
+def simple_name(test: str) -> str:
+    """Without the package, a nested class and a method."""
+    return re.split("[$#]", test)[0].split(".")[-1]
+
+
+def count_reports() -> tuple[Counter[str], set[str], set[str]]:
+    """The tests of the last Maven run by result, the classes that ran, and those that skipped a test."""
     counts: Counter[str] = Counter()
     ran, skipping = set(), set()
     left_out = report_left_out()
@@ -49,13 +55,13 @@ def count_reports() -> tuple[Counter[str], set[str]]:
                 name = case.get("classname", "")
                 if name in left_out:
                     continue
-                ran.add(name)
+                ran.add(simple_name(name))
                 skip = case.find("skipped")
                 if skip is not None:
-                    skipping.add(name)
+                    skipping.add(simple_name(name))
                     print(f"skipped {name}.{case.get('name')}: {reason(skip)}")
                 counts["failed" if report_failure(case) else "passed" if skip is None else "skipped"] += 1
-    return counts, {name.split(".")[-1] for name in ran - skipping}
+    return counts, ran, skipping
 
 
 def count_record(directory: Path) -> tuple[Counter[str], set[str]]:
@@ -67,7 +73,7 @@ def count_record(directory: Path) -> tuple[Counter[str], set[str]]:
     for name, engine, state, passed, failed, skipped in sorted({line[:2]: line for line in lines}.values()):
         counts.update(passed=int(passed), failed=int(failed), skipped=int(skipped))
         if state == "PENDING":
-            pending.add(name.split(".")[-1])
+            pending.add(simple_name(name))
         elif state == "FAILED":
             print(f"FAILED {name}: see {directory}/failures; repeat it with ./scripts/test --all --only {name}")
         elif (name, engine) in ever_failed:
@@ -80,10 +86,11 @@ def main() -> int:
     parser.add_argument("maven_status")
     parser.add_argument("require_all", help="1: a skipped test is a failure")
     parser.add_argument("--required", type=Path, help="a file with the classes that must have run")
+    parser.add_argument("--named", help="comma-separated tests, each of which must exist")
     parser.add_argument("--record", type=Path, help="the directory of a recorded run")
     options = parser.parse_args()
 
-    counts, complete = count_reports()
+    counts, ran, skipping = count_reports()
     missing: set[str] = set()
     failed_now = counts["failed"]
     if options.record:
@@ -91,7 +98,9 @@ def main() -> int:
         # A failure counts even if it could not be recorded.
         counts["failed"] = max(counts["failed"], failed_now)
     if options.required:
-        missing |= set(re.findall(r"^\w+", options.required.read_text(), re.M)) - complete
+        missing |= set(re.findall(r"^\w+", options.required.read_text(), re.M)) - (ran - skipping)
+    if options.named:
+        missing |= {name for name in options.named.split(",") if not fnmatch.filter(ran, simple_name(name))}
     if missing:
         print(f"NOT RUN to the end, which fails this run: {' '.join(sorted(missing))}")
     if options.maven_status != "0" and not failed_now:

@@ -47,6 +47,26 @@ class TotalsTest {
         assertThat(totals("--record=.").orFail().out()).contains("UNSTABLE a.AIT", "3 passed, 0 failed");
     }
 
+    @Test
+    void aNameThatSelectsNoTestFails() throws IOException {
+        var reports = Files.createDirectories(checkout.resolve("core/target/surefire-reports"));
+        Files.writeString(reports.resolve("TEST-a.xml"), "<suite><testcase classname='a.ATest$Inner'/></suite>");
+        assertThat(totals("--named=a.ATest#first*").code()).isZero();
+        assertThat(totals("--named=ATest,BTest#typo").code()).isOne();
+    }
+
+    @Test
+    void anEditDiscardsOnlyThePassesOfTheCurrentRun() {
+        var ran = Shell.run(Map.of(), Duration.ofMinutes(1), List.of("bash", "-c", """
+                . ../scripts/lib/test-selection.sh && cd "$0" && git init -q && echo target > .gitignore || exit
+                git -c user.name=test -c user.email=test@fci.test -c commit.gpgsign=false commit -qm a --allow-empty
+                add() { printf '\\n%s 1 0 0 1s' "$@" >> "$record/results"; }
+                (open_record && add 'A e PASSED') || exit
+                (open_record && add 'B e PASSED' 'C e FAILED' && touch Added.java) || cat target/results/*/results
+                """, checkout.toString()));
+        assertThat(ran.orFail().out()).contains("A e PASSED", "B e PENDING", "C e FAILED");
+    }
+
     private Shell.Ran totals(String option) {
         var ran = Shell.run(Map.of(), Duration.ofMinutes(1), List.of("env", "-C", checkout.toString(),
                 Path.of("../scripts/lib/totals.py").toAbsolutePath().toString(), "0", "0", option));
