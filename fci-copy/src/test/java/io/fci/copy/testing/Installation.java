@@ -42,7 +42,7 @@ public final class Installation {
         return instance;
     }
 
-    public Path newDirectory() throws Exception {
+    public Path newDirectory() throws IOException, InterruptedException {
         return giveToUser(Files.createTempDirectory(root, ""));
     }
 
