@@ -187,6 +187,10 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
                 refused.add("there is no resource " + name + "/" + resource);
                 return;
             }
+            if (group.get().spec().everyNode()) {
+                refused.add(name + " has a copy on each node; name one as " + name + "@NODE/" + resource);
+                return;
+            }
             if (!(group.get().ownership() instanceof Owned first)) {
                 refused.add(name + " runs nowhere, so " + resource + " cannot fail");
                 return;
@@ -198,6 +202,10 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
                     return;
                 }
                 report(now, owned, resource, new Report.Failed("simulated"));
+                if (owned.intent() instanceof Intent.Stop || now.kept().contains(resource)) {
+                    // No restart follows that could fail.
+                    return;
+                }
             }
         }
 
@@ -239,7 +247,7 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
             group.owner().ifPresent(owned -> {
                 switch (owned.intent()) {
                     case Intent.Stop(var next) -> apply(new Command.Released(owned.node(), owned.incarnation(),
-                            group.name(), owned.epoch(), List.of()));
+                            group.name(), owned.epoch(), orderlyStop(group)));
                     case Intent.Run() when group.spec().role().isPresent()
                             && SetChoice.needsAbsentMember(state, group) -> {
                         // Its first commit cannot return.
@@ -255,6 +263,15 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
                             .forEach(r -> report(group, owned, r, new Report.Online()));
                 }
             });
+        }
+
+        /// A primary is handed over directly only if its stop is reported. Otherwise the move counts as a failover.
+        private static List<Command.StoppedResource> orderlyStop(Group group) {
+            return group.spec().role().isEmpty()
+                    ? List.of()
+                    : Dependencies.of(group.spec().resources()).startOrder().reversed().stream()
+                            .filter(name -> group.resource(name).phase() == Phase.ONLINE)
+                            .map(name -> new Command.StoppedResource(name, group.resource(name).attempt(), 0)).toList();
         }
 
         private void report(Group group, Owned owned, ResourceName resource, Report report) {

@@ -7,6 +7,7 @@ import io.fci.core.placement.Finding;
 import io.fci.core.placement.Finding.Rule;
 import io.fci.core.placement.Majority;
 import io.fci.core.placement.Placement;
+import io.fci.core.placement.PrimaryChoice;
 import io.fci.core.placement.ProbeResults;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.RetryTarget;
@@ -36,6 +37,7 @@ import io.fci.core.status.Times;
 import io.fci.core.wording.UnattendedText;
 import io.fci.core.wording.Wording;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -66,11 +68,12 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                 next(state, group, now), nextIn(state, group, now));
     }
 
-    /// Each node is a candidate for its own child.
+    /// Each node is a candidate for its own child. The parent says why a node has none.
     private static Explain onEveryNode(State state, Group group) {
-        var candidates = ChildGroups.of(state, group).stream().map(child -> new Candidate(
-                Verdicts.of(state, state.nodes().get(ChildGroups.nodeOf(child)), child.name(), child.spec()),
-                child.owner().isPresent(), 0)).toList();
+        var candidates = state.nodes().values().stream().map(node -> {
+            var placed = ChildGroups.on(state, group, node.name()).orElse(group);
+            return new Candidate(Verdicts.of(state, node, placed.name(), placed.spec()), placed.owner().isPresent(), 0);
+        }).toList();
         boolean online = group.desired() == Group.Desired.ONLINE;
         return new Explain(
                 group.name() + (online ? " runs on every node" : " is offline, as requested") + held(state, group),
@@ -79,7 +82,12 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     }
 
     private static List<Candidate> candidates(State state, Group group) {
-        var order = Placement.expected(state, group);
+        var order = new ArrayList<>(Placement.expected(state, group));
+        if (group.spec().role().isPresent() && group.ownership() instanceof Unowned) {
+            // The positions that the copies have offered so far outrank the order of placement.
+            PrimaryChoice.winner(state, group)
+                    .ifPresent(winner -> order.sort(Comparator.comparing(node -> !node.equals(winner))));
+        }
         var owner = group.owner().map(Owned::node);
         var all = new ArrayList<Candidate>();
         for (var node : state.nodes().values()) {
@@ -216,13 +224,12 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         var order = Placement.expected(state, group);
         return switch (group.ownership()) {
             case Unowned _ when group.outsideServiceBlock().isPresent() -> "nothing until an operator brings it online";
-            case Waiting waiting -> "once that is proved, " + then(waiting.next(), order);
+            case Waiting waiting -> "once that is proved, " + then(group, waiting.next(), order);
             case Unowned(var reason) when reason.isPresent()
                     && (group.spec().startsByItself() || group.deferredStart().isPresent()) ->
                 starts(state, group, now);
             case Unowned(var reason) -> reason.isEmpty()
-                    ? "nothing" + order.stream().findFirst()
-                            .map(n -> "; brought online it would start on " + n).orElse("")
+                    ? "nothing" + ifBroughtOnline(group, order)
                     : "nothing until an operator brings it online: its priority is 0";
             case Owned owned when GroupStates.isUnattended(state, group) -> handOver(state, group, owned, order)
                     + (quorumRisk(state).isEmpty() ? "" : "; " + quorumRisk(state));
@@ -230,9 +237,17 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         };
     }
 
+    /// Which copy is promoted depends on when each has started, and on its data.
+    private static String ifBroughtOnline(Group group, List<NodeName> order) {
+        return order.isEmpty()
+                ? ""
+                : "; brought online it would start on "
+                        + (group.spec().role().isPresent() ? Majority.list(order, "or") : order.getFirst());
+    }
+
     private static String handOver(State state, Group group, Owned owned, List<NodeName> order) {
         if (UnattendedGroups.toHandOver(state, owned.node()).stream().anyMatch(g -> g.name().equals(group.name()))) {
-            return "the guard of " + owned.node() + " stops it, and then " + then(
+            return "the guard of " + owned.node() + " stops it, and then " + then(group,
                     owned.intent() instanceof Intent.Stop(var next)
                             ? next
                             : new Next.Assign(Optional.empty(), Optional.of(owned.node())),
@@ -278,8 +293,8 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                     : "once everything is stopped there" + awaited(state, group, now) + ", "
                             + (RequirementResults.awaitsOperator(state, group)
                                     ? "it waits until an operator brings it online: its priority is 0"
-                                    : then(next, order));
-            case Intent.Run() -> ifLost(state, group, owned.node(), order, now);
+                                    : then(group, next, order));
+            case Intent.Run() -> ifLost(state, group, owned.node(), Placement.afterOwnerLoss(state, group), now);
         };
     }
 
@@ -289,10 +304,13 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         return stopping.isEmpty() ? "" : " (" + String.join("; ", stopping) + ")";
     }
 
-    private static String then(Next next, List<NodeName> order) {
+    private static String then(Group group, Next next, List<NodeName> order) {
         return switch (next) {
             case Next.GoOffline() -> "it stays offline";
             case Next.Delete() -> "it is deleted";
+            case Next.Assign assign when assign.target().isEmpty() && group.spec().role().isPresent()
+                    && !order.isEmpty() ->
+                "it starts on the eligible copy with the most data";
             case Next.Assign(var target, var avoid) -> target.or(() -> order.stream().filter(n -> !avoid.equals(
                     Optional.of(n))).findFirst()).map(n -> "it starts on " + n).orElse("it waits for a node");
         };

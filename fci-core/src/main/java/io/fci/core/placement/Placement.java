@@ -1,11 +1,13 @@
 package io.fci.core.placement;
 
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Next;
+import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.RequirementState;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
@@ -138,7 +140,23 @@ public final class Placement {
         return group.owner().filter(owner -> (group.hasOutsideService() && group.takeover() == Takeover.LEASE)
                 || !Majority.remains(state, List.of(owner.node()))).isPresent()
                         ? List.of()
-                        : expected(state, group);
+                        : afterOwnerLoss(state, group);
+    }
+
+    /// Like [#expected], but may name a node that is not eligible yet: a required standby is lost with the owner,
+    /// and if it is the last one, the primary meets the requirement.
+    public static List<NodeName> afterOwnerLoss(State state, Group group) {
+        var remaining = state;
+        for (var requirement : group.spec().localRequirements()) {
+            var copy = group.owner().flatMap(owner -> state.group(requirement.group())
+                    .filter(required -> required.spec().role().isPresent())
+                    .flatMap(required -> ChildGroups.on(state, required, owner.node())));
+            if (copy.isPresent()) {
+                var stopped = copy.get().withOwnership(new Unowned(Optional.empty()));
+                remaining = remaining.withGroups(remaining.groups().with(stopped));
+            }
+        }
+        return expected(remaining, group);
     }
 
     /// The same of a group that there is not yet.
