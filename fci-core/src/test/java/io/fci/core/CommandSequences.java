@@ -34,7 +34,12 @@ public final class CommandSequences {
 
     /// Also logs with replicated data and groups on every node, for properties that hold for any kind of group.
     public static Arbitrary<History> historiesWithCopies() {
-        return Arbitraries.oneOf(histories(), histories(160, true));
+        return Arbitraries.oneOf(histories(), historiesOfCopies());
+    }
+
+    /// Only such logs. They take several times as long to apply.
+    static Arbitrary<History> historiesOfCopies() {
+        return histories(160, true);
     }
 
     private static Arbitrary<History> histories(int longest, boolean copies) {

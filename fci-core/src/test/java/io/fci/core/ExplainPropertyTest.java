@@ -9,6 +9,9 @@ import io.fci.core.command.Proposal;
 import io.fci.core.explain.Explain;
 import io.fci.core.explain.Explain.Candidate;
 import io.fci.core.placement.Placement;
+import io.fci.core.placement.StartOrder;
+import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
@@ -16,14 +19,18 @@ import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
+import io.fci.core.status.CopyStates;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeSet;
+import java.util.function.Function;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /// What is told is what happens: an explanation never differs from what the rules do next.
 class ExplainPropertyTest {
@@ -40,10 +47,14 @@ class ExplainPropertyTest {
                     state.nodes().keySet());
             for (var candidate : candidates) {
                 var node = candidate.verdict().node();
+                // A group on every node is placed as its children, and none of them fails over.
+                boolean everyNode = group.spec().everyNode();
+                var placed = everyNode ? ChildGroups.on(state, group, node).orElse(group) : group;
                 assertThat(candidate.verdict().eligible())
-                        .isEqualTo(Placement.eligible(state, group.name(), group.spec(), node));
-                assertThat(candidate.rank() > 0).as("%s of %s", candidate, group)
-                        .isEqualTo(candidate.verdict().eligible() && !candidate.owns());
+                        .isEqualTo(Placement.eligible(state, placed.name(), placed.spec(), node));
+                assertThat(candidate.owns()).isEqualTo(owner(state, placed).equals(Optional.of(node)));
+                assertThat(candidate.rank() > 0).as(() -> candidate + " of " + group)
+                        .isEqualTo(candidate.verdict().eligible() && !candidate.owns() && !everyNode);
                 assertThat(candidate.verdict().findings()).as("a node that may not run it says why")
                         .matches(all -> candidate.verdict().eligible() || !all.isEmpty());
             }
@@ -55,30 +66,114 @@ class ExplainPropertyTest {
     void whenTheOwnerIsLostTheNextInLineGetsTheGroup(@ForAll("states") State state) {
         for (var node : state.nodes().keySet()) {
             var first = Placement.inOrder(state).stream()
-                    .filter(g -> g.owner().filter(o -> o.node().equals(node)).isPresent())
+                    .filter(g -> !g.name().isChild() && g.owner().filter(o -> o.node().equals(node)).isPresent())
                     .findFirst();
             if (first.isEmpty() || !runsOn(first.get(), node) || first.get().takeover() != Takeover.LEASE) {
                 continue;
             }
-            var told = firstInLine(state, first.get())
+            var told = successor(state, first.get())
                     .filter(n -> first.get().spec().priority() > 0 && !first.get().hasOutsideService());
-            var after = apply(state, new Command.NodeLost(node, state.nodes().get(node).life().last(),
-                    new Evidence.Dead("gone")));
-            assertThat(after.group(first.get().name()).orElseThrow().owner().map(Owned::node)).isEqualTo(told);
+            var loss = new Command.NodeLost(node, state.nodes().get(node).life().last(), new Evidence.Dead("gone"));
+            if (first.get().spec().role().isPresent() && told.isPresent()) {
+                assertMostDataWins(state, first.get(), loss);
+            } else {
+                assertThat(start(apply(state, loss), first.get())).as("%s of %s", first.get().name(), node)
+                        .isEqualTo(told);
+            }
         }
+    }
+
+    /// A primary has no rank while a standby meets the requirement, but takes over from the last one.
+    private static Optional<NodeName> successor(State state, Group group) {
+        return firstInLine(state, group).or(() -> Placement.afterOwnerLoss(state, group).stream().findFirst()
+                .filter(_ -> !group.spec().localRequirements().isEmpty()));
+    }
+
+    /// Any node in line takes over if its copy is ahead, and the first if none is.
+    private static void assertMostDataWins(State state, Group group, Command loss) {
+        var lost = apply(offer(state, group, _ -> Optional.empty()), loss);
+        var line = line(state, group);
+        for (var ahead : state.nodes().keySet()) {
+            var offered = offer(lost, group, node -> Optional.of(node.equals(ahead) ? 2L : 1L));
+            assertThat(owner(afterOfferDeadline(offered, group), group)).as("%s is ahead", ahead)
+                    .contains(line.contains(ahead) ? ahead : line.getFirst());
+        }
+    }
+
+    private static State offer(State before, Group group, Function<NodeName, Optional<Long>> offsets) {
+        var state = before;
+        for (var child : ChildGroups.of(before, group)) {
+            var node = ChildGroups.nodeOf(child);
+            if (CopyStates.isIn(before, group, node, CopyReport.Phase.STANDBY)) {
+                state = apply(state, CopyProgress.report(group, child, CopyReport.Phase.STANDBY,
+                        CopyProgress.dataId(group, node), offsets.apply(node), CopyReport.Details.NONE));
+            }
+        }
+        return state;
+    }
+
+    private static State afterOfferDeadline(State state, Group group) {
+        long time = StartOrder.deadline(state, state.group(group.name()).orElseThrow()).orElse(0);
+        return Cluster.apply(state, new Entry(Math.max(time, state.clusterTime()), 0,
+                List.of(Proposal.of(new Command.TimePassed(new TreeSet<>()))))).state();
     }
 
     @Property(edgeCases = EdgeCasesMode.NONE)
     void broughtOnlineItStartsWhereItWasTold(@ForAll("states") State state) {
         for (var group : state.groups().values()) {
             if (group.ownership() instanceof Unowned && !group.spec().resources().isEmpty()
-                    && group.holds().locked().isEmpty()) {
+                    && group.holds().locked().isEmpty() && !group.name().isChild()) {
                 var after = apply(state, new Command.BringOnline(group.name(), Optional.empty(),
                         OptionalLong.empty()));
-                assertThat(after.group(group.name()).orElseThrow().owner().map(Owned::node))
-                        .isEqualTo(firstInLine(state, group));
+                if (group.spec().everyNode()) {
+                    assertEligibleChildrenRun(state, after, group);
+                } else if (group.spec().role().isPresent() && group.desired() == Group.Desired.ONLINE) {
+                    assertThat(owner(afterOfferDeadline(after, group), group)).isEqualTo(firstInLine(state, group));
+                } else {
+                    assertThat(start(after, group)).as("%s", group.name()).isEqualTo(firstInLine(state, group));
+                }
             }
         }
+    }
+
+    /// The request does not reach a child that is blocked by work outside its lease; the headline names that child.
+    private static void assertEligibleChildrenRun(State before, State after, Group parent) {
+        for (var candidate : Explain.of(before, parent, before.clusterTime()).candidates()) {
+            var node = candidate.verdict().node();
+            boolean blocked = ChildGroups.on(before, parent, node).flatMap(Group::outsideServiceBlock).isPresent();
+            assertThat(ChildGroups.on(after, parent, node).flatMap(Group::owner).isPresent()).as(candidate::toString)
+                    .isEqualTo(candidate.owns() || (candidate.verdict().eligible() && !blocked));
+        }
+    }
+
+    /// All properties share one log, because a log with copies is expensive.
+    @Tag("thorough")
+    @Property(edgeCases = EdgeCasesMode.NONE)
+    void allPropertiesHoldWithCopies(@ForAll("copies") State state) {
+        everyNodeHasOneVerdictAndItIsThatOfPlacement(state);
+        whenTheOwnerIsLostTheNextInLineGetsTheGroup(state);
+        broughtOnlineItStartsWhereItWasTold(state);
+    }
+
+    @Provide
+    Arbitrary<State> copies() {
+        return CommandSequences.historiesOfCopies().map(History::end);
+    }
+
+    /// A group that needs copies may have to wait for them, with its node already chosen.
+    private static Optional<NodeName> start(State state, Group group) {
+        return group.spec().role().isPresent() || !group.spec().localRequirements().isEmpty()
+                ? owner(state, group).or(state.group(group.name()).orElseThrow()::destination)
+                : owner(state, group);
+    }
+
+    private static Optional<NodeName> owner(State state, Group group) {
+        return state.group(group.name()).orElseThrow().owner().map(Owned::node);
+    }
+
+    private static List<NodeName> line(State state, Group group) {
+        return Explain.of(state, group, state.clusterTime()).candidates().stream().filter(c -> c.rank() > 0)
+                .map(c -> c.verdict().node()).toList();
     }
 
     private static boolean runsOn(Group group, NodeName node) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.core.command.Command;
 import io.fci.core.command.Command.ActOnResource.Act;
 import io.fci.core.command.Evidence;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Foreign;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -23,6 +24,7 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /// Never two owners, the half of it that the log keeps: epochs, incarnations, and proof before a successor.
 class OwnershipPropertyTest {
@@ -184,7 +186,7 @@ class OwnershipPropertyTest {
     void onlyOperatorsChangeWhatIsWanted(@ForAll("histories") History history) {
         for (var moment : history.moments()) {
             moment.after().groups().forEach((name, group) -> moment.before().group(name)
-                    .filter(was -> was.desired() != group.desired())
+                    .filter(was -> !name.isChild() && was.desired() != group.desired())
                     .ifPresent(was -> assertThat(switch (moment.command()) {
                         case Command.BringOnline c -> c.group().equals(name);
                         case Command.TakeOffline c -> c.group().equals(name);
@@ -227,7 +229,37 @@ class OwnershipPropertyTest {
                         case Command.FenceTested c -> false;
                         case Command.ConfirmDown c -> false;
                     }).as(moment::toString).isTrue()));
+            moment.after().groups().parents().forEach(parent -> assertChildrenFollow(moment, parent));
         }
+    }
+
+    /// Operators command only the parent. Copies stay online until the primary role has stopped.
+    private static void assertChildrenFollow(History.Moment moment, Group parent) {
+        boolean online = parent.desired() == Group.Desired.ONLINE || parent.owner().isPresent();
+        var wanted = ChildGroups.wantedNodes(moment.after(), parent);
+        for (var child : ChildGroups.of(moment.after(), parent)) {
+            var node = ChildGroups.nodeOf(child);
+            boolean primary = parent.owner().map(Owned::node).equals(Optional.of(node));
+            assertThat(child.desired() == Group.Desired.ONLINE).as(() -> child.name() + " " + moment)
+                    .isEqualTo(primary || (online && wanted.contains(node)));
+        }
+    }
+
+    /// All properties share one log, because a log with copies is expensive.
+    @Tag("thorough")
+    @Property(edgeCases = EdgeCasesMode.NONE)
+    void allPropertiesHoldWithCopies(@ForAll("copies") History history) {
+        epochsOfAGroupOnlyGrowAndNeverRepeat(history);
+        anEpochEndsOnlyByProof(history);
+        whatPersonsStartIsStartedByNobodyElse(history);
+        anIncarnationThatIsOverNeverOwnsAnythingAgain(history);
+        onlyANodeThatIsUpAndMayRunTheGroupIsAssigned(history);
+        onlyOperatorsChangeWhatIsWanted(history);
+    }
+
+    @Provide
+    Arbitrary<History> copies() {
+        return CommandSequences.historiesOfCopies();
     }
 
     @Provide
