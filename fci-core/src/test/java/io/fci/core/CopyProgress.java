@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /// What healthy nodes report next about a group and its copies. Unlike `ObedientCopies`, they also adopt and clone.
 final class CopyProgress {
@@ -29,9 +30,16 @@ final class CopyProgress {
 
     /// Any of these may come first. Empty once the group has settled.
     static List<Command> due(State state, Group group) {
+        // Arbitrary but stable, so that another copy is ahead in each term.
+        return due(state, group,
+                node -> Math.floorMod(node.value().hashCode() + group.replication().term().number(), 3));
+    }
+
+    /// @param offsets what each copy offers
+    static List<Command> due(State state, Group group, ToLongFunction<NodeName> offsets) {
         var due = new ArrayList<Command>();
         for (var child : ChildGroups.of(state, group)) {
-            ofOwner(state, child).or(() -> ofCopy(state, group, child)).ifPresent(due::add);
+            ofOwner(state, child).or(() -> ofCopy(state, group, child, offsets)).ifPresent(due::add);
         }
         ofSet(state, group).or(() -> ofOwner(state, group)).ifPresent(due::add);
         return due;
@@ -68,7 +76,7 @@ final class CopyProgress {
                 group.resource(name).attempt(), report, 1);
     }
 
-    private static Optional<Command> ofCopy(State state, Group group, Group child) {
+    private static Optional<Command> ofCopy(State state, Group group, Group child, ToLongFunction<NodeName> offsets) {
         if (group.spec().role().isEmpty() || child.owner().isEmpty()
                 || !isOnline(child, child.resources().firstKey())) {
             return Optional.empty();
@@ -85,8 +93,7 @@ final class CopyProgress {
             dataId = "";
             phase = follows ? Phase.CLONING : Phase.EMPTY;
         }
-        // Arbitrary but stable, so that another copy is ahead in each term.
-        long offset = Math.floorMod(node.value().hashCode() + group.replication().term().number(), 3);
+        long offset = offsets.applyAsLong(node);
         var next = report(group, child, phase, dataId,
                 phase == Phase.STANDBY && !follows ? Optional.of(offset) : Optional.empty(), CopyReport.Details.NONE);
         return CopyStates.report(state, group, node).equals(Optional.of(next.report()))

@@ -9,6 +9,9 @@ import io.fci.core.command.Evidence;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.explain.Explain;
+import io.fci.core.placement.PrimaryChoice;
+import io.fci.core.placement.StartOrder;
+import io.fci.core.replication.SetChoice;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
@@ -18,11 +21,13 @@ import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -34,6 +39,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Shrinkable;
 import net.jqwik.api.Tag;
+import net.jqwik.api.constraints.IntRange;
 
 /// What is foretold is what then happens.
 @Tag("thorough")
@@ -47,23 +53,42 @@ class SimulatePropertyTest {
     @Provide
     Arbitrary<State> disturbed() {
         return Combinators.combine(CoreArbitraries.reachedStates(), Arbitraries.integers().between(0, 3), Arbitraries
-                .integers().between(0, 6)).as((state, what, which) -> {
-                    var nodes = state.nodes().values().stream().filter(Node::isUp).toList();
-                    if (nodes.isEmpty() || state.groups().isEmpty()) {
-                        return state;
-                    }
-                    var node = nodes.get(which % nodes.size());
-                    var group = List.copyOf(state.groups().keySet()).get(which % state.groups().size());
-                    return after(state, switch (what) {
-                        case 0 -> new Command.NodeLost(node.name(), node.life().last(), new Evidence.Dead("it ended"));
-                        case 1 -> new Command.ReportGuard(node.name(), node.guard().orElseThrow().guardUuid(),
-                                Optional.of("its guard has said nothing for 3 s"));
-                        case 2 -> new Command.DrainNode(node.name(), "work", Optional.empty(), false, which % 2 == 0,
-                                1 + which % 3);
-                        default -> new Command.MoveGroup(group, Optional.empty(), Optional.empty(), OptionalLong
-                                .empty(), true);
-                    });
-                });
+                .integers().between(0, 6)).as(SimulatePropertyTest::disturb);
+    }
+
+    private static State disturb(State state, int what, int which) {
+        var nodes = state.nodes().values().stream().filter(Node::isUp).toList();
+        if (nodes.isEmpty() || state.groups().isEmpty()) {
+            return state;
+        }
+        var node = nodes.get(which % nodes.size());
+        var groups = state.groups().withoutChildren().toList();
+        var group = groups.get(which % groups.size()).name();
+        return after(state, switch (what) {
+            case 0 -> new Command.NodeLost(node.name(), node.life().last(), new Evidence.Dead("it ended"));
+            case 1 -> new Command.ReportGuard(node.name(), node.guard().orElseThrow().guardUuid(),
+                    Optional.of("its guard has said nothing for 3 s"));
+            case 2 -> new Command.DrainNode(node.name(), "work", Optional.empty(), false, which % 2 == 0,
+                    1 + which % 3);
+            default -> new Command.MoveGroup(group, Optional.empty(), Optional.empty(), OptionalLong
+                    .empty(), true);
+        });
+    }
+
+    @Provide
+    Arbitrary<State> copies() {
+        return CommandSequences.historiesOfCopies().map(History::end);
+    }
+
+    /// Both properties share one log, because a log with copies is expensive.
+    @Property(edgeCases = EdgeCasesMode.NONE)
+    void bothPropertiesHoldWithCopies(@ForAll("copies") State state, @ForAll @IntRange(max = 3) int what,
+            @ForAll @IntRange(max = 14) int which) {
+        assertComesToRest(state, oneOf(state.nodes().keySet(), which), oneOf(state.groups().values(), which));
+        // A prediction does not count on an adoption or a clone, so those finish first.
+        var settled = atRest(state, true);
+        theLossOfANodeDoesWhatTheRealLossDoes(settled);
+        theLossOfANodeDoesWhatTheRealLossDoes(disturb(settled, what, which));
     }
 
     /// Attested by those that are left, and only a majority can. Others may be down or silent already, drains under way, and groups on
@@ -88,7 +113,7 @@ class SimulatePropertyTest {
                         .to().isEmpty());
             }
             if (!stops) {
-                var rest = atRest(real.state());
+                var rest = atRest(real.state(), false);
                 state.groups().values().forEach(group -> assertThat(owner(simulated.after(), group)).as("%s after the"
                         + " loss of %s", group.name(), node.name()).isEqualTo(owner(rest, group)));
             }
@@ -98,14 +123,16 @@ class SimulatePropertyTest {
     }
 
     /// Machines stop and start what they are told to, one step of one group after the other.
-    private static State atRest(State begun) {
+    private static State atRest(State begun, boolean clones) {
         var state = begun;
         for (long revision = -1; revision != state.revision();) {
             revision = state.revision();
             for (var name : state.groups().keySet()) {
                 var group = state.group(name);
                 var owned = group.flatMap(Group::owner);
-                if (owned.filter(o -> o.intent() instanceof Intent.Stop).isPresent()) {
+                if (group.filter(each -> each.spec().role().isPresent()).isPresent()) {
+                    state = stepOfCopies(state, group.get(), clones);
+                } else if (owned.filter(o -> o.intent() instanceof Intent.Stop).isPresent()) {
                     state = after(state, new Command.Released(owned.get().node(), owned.get().incarnation(), name,
                             owned.get().epoch()));
                 } else if (owned.isPresent()) {
@@ -121,6 +148,26 @@ class SimulatePropertyTest {
             }
         }
         return state;
+    }
+
+    /// The copies are equally far ahead, as a prediction assumes.
+    private static State stepOfCopies(State state, Group group, boolean clones) {
+        var due = CopyProgress.due(state, group, _ -> 0).stream()
+                .filter(command -> clones || !replacesData(group, command)).toList();
+        if (!due.isEmpty()) {
+            boolean commitWaits = due.getFirst() instanceof Command.ReportResource report
+                    && report.group().equals(group.name()) && SetChoice.needsAbsentMember(state, group);
+            return commitWaits ? state : after(state, due.getFirst());
+        }
+        return group.deferredStart().isEmpty() || PrimaryChoice.candidates(state, group).isEmpty()
+                ? state
+                : Cluster.apply(state, new Entry(StartOrder.deadline(state, group).orElseThrow(), 0,
+                        List.of(Proposal.of(new Command.TimePassed(new TreeSet<>()))))).state();
+    }
+
+    private static boolean replacesData(Group group, Command command) {
+        return command instanceof Command.ReportCopy copy
+                && !copy.report().dataId().equals(CopyProgress.dataId(group, copy.node()));
     }
 
     private static State after(State state, Command command) {
@@ -158,13 +205,21 @@ class SimulatePropertyTest {
     }
 
     private static long owned(State state) {
-        return state.groups().values().stream().filter(group -> group.owner().isPresent()).count();
+        return state.groups().withoutChildren().filter(group -> group.owner().isPresent()).count();
     }
 
     /// And an impossible one breaks nothing.
     @Property(edgeCases = EdgeCasesMode.NONE)
     void everythingComesToRestAndNoRuleIsBroken(@ForAll("states") State state) {
-        for (var node : state.nodes().keySet()) {
+        assertComesToRest(state, state.nodes().keySet(), state.groups().values());
+    }
+
+    private static <T> List<T> oneOf(Collection<T> all, int which) {
+        return all.isEmpty() ? List.of() : List.of(List.copyOf(all).get(which % all.size()));
+    }
+
+    private static void assertComesToRest(State state, Collection<NodeName> nodes, Collection<Group> groups) {
+        for (var node : nodes) {
             for (var incident : List.<Incident>of(new Incident.NodeDrained(node), new Incident.NodeReturned(node),
                     new Incident.NodeLost(node))) {
                 var simulated = Simulate.of(state, List.of(incident));
@@ -172,7 +227,7 @@ class SimulatePropertyTest {
                 assertThat(Invariants.broken(simulated.after())).isEmpty();
             }
         }
-        for (var group : state.groups().values()) {
+        for (var group : groups) {
             for (var resource : group.resources().keySet()) {
                 var simulated = Simulate.of(state, List.of(new Incident.ResourceFailed(group.name(), resource)));
                 assertThat(Invariants.broken(simulated.after())).isEmpty();
