@@ -166,7 +166,7 @@ public final class Cluster {
             case CreateGroup c -> GroupRules.create(turn, c);
             case UpdateGroup c -> GroupRules.update(turn, c);
             case DeleteGroup c -> GroupRules.delete(turn, c);
-            case BringOnline c -> GroupRules.bringOnline(turn, c);
+            case BringOnline c -> ChildCommands.bringOnline(turn, c);
             case TakeOffline c -> GroupRules.takeOffline(turn, c);
             case MoveGroup c -> GroupRules.move(turn, c);
             case RenameGroup c -> RenameRules.rename(turn, c);

@@ -12,6 +12,7 @@ import io.fci.core.placement.Placement;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
@@ -136,11 +137,12 @@ class ExplainPropertyTest {
         }
     }
 
-    /// The request does not reach a child that is blocked by work outside its lease; the headline names that child.
+    /// At level 4, the request does not reach a child that is blocked by work outside its lease.
     private static void assertEligibleChildrenRun(State before, State after, Group parent) {
         for (var candidate : Explain.of(before, parent, before.clusterTime()).candidates()) {
             var node = candidate.verdict().node();
-            boolean blocked = ChildGroups.on(before, parent, node).flatMap(Group::outsideServiceBlock).isPresent();
+            boolean blocked = !Feature.UNBLOCKED_COPIES.isIn(before)
+                    && ChildGroups.on(before, parent, node).flatMap(Group::outsideServiceBlock).isPresent();
             assertThat(ChildGroups.on(after, parent, node).flatMap(Group::owner).isPresent()).as(candidate::toString)
                     .isEqualTo(candidate.owns() || (candidate.verdict().eligible() && !blocked));
         }

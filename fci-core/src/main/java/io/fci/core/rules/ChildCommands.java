@@ -7,10 +7,13 @@ import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
 import io.fci.core.command.Command;
 import io.fci.core.placement.RollingUpdate;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.State;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /// What operators may ask of children and of their parents.
 public final class ChildCommands {
@@ -79,6 +82,20 @@ public final class ChildCommands {
             throw Refused.because(GROUP_ONLINE, "copies of group '" + parent.name() + "' are running; " + remedy,
                     "name",
                     parent.name().value());
+        }
+    }
+
+    /// Only this request lifts a block by work outside the lease, and operators cannot send it to a child.
+    public static void bringOnline(Turn turn, Command.BringOnline c) {
+        GroupRules.bringOnline(turn, c);
+        if (!Feature.UNBLOCKED_COPIES.isIn(turn.state())) {
+            return;
+        }
+        for (var child : ChildGroups.of(turn.state(), turn.group(c.group()))) {
+            if (child.outsideServiceBlock().isPresent()) {
+                GroupRules.bringOnline(turn,
+                        new Command.BringOnline(child.name(), Optional.empty(), OptionalLong.empty()));
+            }
         }
     }
 

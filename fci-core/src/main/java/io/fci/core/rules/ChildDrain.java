@@ -4,6 +4,7 @@ import io.fci.core.placement.LocalRequirements;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Event;
 import io.fci.core.state.EventCode;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
@@ -30,14 +31,20 @@ final class ChildDrain {
             // The drain reports those groups.
             return false;
         }
-        if (!force && parent.owner().isPresent() && parent.replication().copy(node).isMember()) {
+        boolean hasPrimary = parent.owner().isPresent();
+        boolean awaitsPrimary = !hasPrimary && parent.desired() == Group.Desired.ONLINE
+                && Feature.DRAINS_DURING_FAILOVER.isIn(state);
+        if (!force && (hasPrimary || awaitsPrimary) && parent.replication().copy(node).isMember()) {
             int needed = CopyStates.minCopies(state, parent);
             long others = ChildGroups.of(state, parent).stream().filter(other -> mayBeInSync(state, parent, other))
                     .count();
             if (others < needed) {
                 stays.accept(MessageCode.COPY_NEEDED.of(parent.name(), needed));
+                return false;
             }
-            return others >= needed;
+            if (hasPrimary) {
+                return true;
+            }
         }
         turn.put(GroupRules.redirect(child, new Ownership.Next.Assign(Optional.empty(), Optional.empty())));
         turn.event(Event.Severity.INFO, EventCode.GROUP_STOPPING, child, Optional.of(node),

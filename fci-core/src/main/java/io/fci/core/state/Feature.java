@@ -147,7 +147,11 @@ public enum Feature {
     /// Maintenance and priority 0 prevent a failback.
     HELD_FAILBACKS(4),
     /// A failed or cut-off group may move as soon as another node is resumed, or its guard responds again.
-    MOVES_TO_REOPENED_NODES(4);
+    MOVES_TO_REOPENED_NODES(4),
+    /// A drain keeps a copy that commits need also while its group is between two primaries.
+    DRAINS_DURING_FAILOVER(5),
+    /// Bringing a group online lifts the blocks that work outside the lease has put on its copies.
+    UNBLOCKED_COPIES(5);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;
