@@ -9,6 +9,7 @@ import io.fci.core.command.Proposal;
 import io.fci.core.explain.Explain;
 import io.fci.core.explain.Explain.Candidate;
 import io.fci.core.placement.Placement;
+import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyReport;
@@ -78,8 +79,7 @@ class ExplainPropertyTest {
             if (first.get().spec().role().isPresent() && told.isPresent()) {
                 assertMostDataWins(state, first.get(), loss);
             } else {
-                assertThat(start(apply(state, loss), first.get())).as("%s of %s", first.get().name(), node)
-                        .isEqualTo(told);
+                assertStarts(apply(state, loss), first.get(), told);
             }
         }
     }
@@ -131,7 +131,7 @@ class ExplainPropertyTest {
                 } else if (group.spec().role().isPresent() && group.desired() == Group.Desired.ONLINE) {
                     assertThat(owner(afterOfferDeadline(after, group), group)).isEqualTo(firstInLine(state, group));
                 } else {
-                    assertThat(start(after, group)).as("%s", group.name()).isEqualTo(firstInLine(state, group));
+                    assertStarts(after, group, firstInLine(state, group));
                 }
             }
         }
@@ -160,6 +160,20 @@ class ExplainPropertyTest {
     @Provide
     Arbitrary<State> copies() {
         return CommandSequences.historiesOfCopies().map(History::end);
+    }
+
+    /// A group that requires a standby is placed only when the primary is online, because any standby may become it.
+    private static void assertStarts(State after, Group group, Optional<NodeName> told) {
+        boolean awaitsPrimary = group.spec().localRequirements().stream()
+                .flatMap(requirement -> after.group(requirement.group()).stream())
+                .anyMatch(required -> required.spec().role().isPresent()
+                        && !RequirementResults.isOnline(after, required.name()));
+        if (awaitsPrimary && start(after, group).isEmpty()) {
+            assertThat(after.group(group.name()).orElseThrow().ownership()).isInstanceOfSatisfying(Unowned.class,
+                    unowned -> assertThat(unowned.reason()).as("why %s waits", group.name()).isPresent());
+        } else {
+            assertThat(start(after, group)).as("%s", group.name()).isEqualTo(told);
+        }
     }
 
     /// A group that needs copies may have to wait for them, with its node already chosen.
