@@ -33,9 +33,6 @@ final class RedisVerbs implements DriverVerbs {
     private final Path socket = Files.createTempDirectory("fci-redis").resolve("socket");
     private final String node;
     private volatile String owner = "";
-    /// The server holds only what an unfinished rebuild has left, which a repeat need not set aside. It is not stored,
-    /// because an administrator may use the files while the copy is stopped.
-    private volatile boolean rebuilding;
     private volatile Optional<String> rebuildProblem = Optional.empty();
 
     RedisVerbs(String node) throws IOException {
@@ -89,7 +86,6 @@ final class RedisVerbs implements DriverVerbs {
     @Override
     public void adopt() throws IOException {
         DurableFile.write(idFile(), owner + CopyObservation.randomId() + "\n");
-        rebuilding = false;
     }
 
     @Override
@@ -108,11 +104,12 @@ final class RedisVerbs implements DriverVerbs {
     @Override
     public void rebuild(CopyGoal.Follow primary) throws IOException, InterruptedException {
         rebuildProblem = Optional.empty();
-        if (!rebuilding && status().dataId().isEmpty()) {
+        // This line replaces the ID, and tells a repeat that the data is only the remains of a rebuild.
+        var unfinished = "rebuilding " + owner.strip() + "\n";
+        if (status().dataId().isEmpty() && !DurableFile.read(idFile()).equals(unfinished)) {
             setDataAside();
         }
-        DurableFile.delete(idFile());
-        rebuilding = true;
+        DurableFile.write(idFile(), unfinished);
         // A diskless load leaves the old dump in place, and a restart would load it.
         boolean keepsOldDump = setting("appendonly").equals("no") && !setting("repl-diskless-load").equals("disabled");
         boolean takesSnapshots = !setting("save").isEmpty();

@@ -51,7 +51,8 @@ class RedisCrashTest {
             }
             group.attach(n2);
             assertThat(group.keys(n2)).containsExactly("replicated");
-            assertThat(group.dumpsSetAside(n2)).anyMatch(dump -> dump.contains("earlier"));
+            assertThat(group.dumpsSetAside(n2)).anyMatch(dump -> dump.contains("earlier"))
+                    .noneMatch(dump -> dump.contains("replicated"));
             assertThat(group.dumpsSetAside(n2).contains("not loaded")).isEqualTo(ignoresDump);
         });
     }
@@ -75,6 +76,7 @@ class RedisCrashTest {
             }
             rebuild.execute();
             assertThat(group.keys(n2)).containsExactly("first", "second");
+            assertThat(group.dumpsSetAside(n2)).isEmpty();
         });
     }
 }
