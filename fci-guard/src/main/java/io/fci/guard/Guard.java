@@ -339,7 +339,8 @@ public final class Guard {
         return something
                 ? Optional
                         .of(new ToDaemon.TornDown(0, LeaseLossReason.GUARD_EXITED,
-                                "the guard exited, and the next guard cleaned up", steps))
+                                "the guard exited or hung earlier; this was only the next guard's final cleanup",
+                                steps))
                 : Optional.empty();
     }
 

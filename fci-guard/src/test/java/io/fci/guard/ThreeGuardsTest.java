@@ -168,7 +168,9 @@ class ThreeGuardsTest extends ThreeGuardsFixture {
         var welcome = daemon.welcome();
         assertThat(welcome.guard()).isNotEqualTo(daemons.get("a").welcome().guard());
         assertThat(guards.hasAddress("a", VIP)).isFalse();
-        assertThat(daemon.await(ToDaemon.TornDown.class, m -> m.incarnation() == 0).steps())
+        var cleanup = daemon.await(ToDaemon.TornDown.class, m -> m.incarnation() == 0);
+        assertThat(cleanup.why()).as("the next guard cannot tell which").contains("exited or hung");
+        assertThat(cleanup.steps())
                 .extracting(TeardownStep::what).contains("processes", "addresses", "verify");
         assertThat(daemon.adopt(incarnation + 1, 20, List.of(new Standing("a", incarnation + 1, false))))
                 .isEqualTo(new HandsAnswer.Done());
