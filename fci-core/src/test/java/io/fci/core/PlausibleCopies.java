@@ -118,7 +118,8 @@ record PlausibleCopies(Random random, State state) {
         var dataId = CopyProgress.dataId(group, ChildGroups.nodeOf(child));
         return CopyProgress.report(group, child, pick(List.of(CopyReport.Phase.values())),
                 pick(List.of(dataId, dataId, "", "restored" + state.revision())), Optional.empty(),
-                new CopyReport.Details(5432, random.nextInt(2) * 2 * CopyReport.MAX_BACKLOG_BYTES, random.nextBoolean(),
+                new CopyReport.Details(5432, random.nextInt(2) * 2L * CopyReport.MAX_BACKLOG_BYTES,
+                        random.nextBoolean(),
                         "digest" + random.nextInt(2), pick(List.of("", "the disk is slow"))));
     }
 

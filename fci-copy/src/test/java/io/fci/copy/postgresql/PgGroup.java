@@ -67,7 +67,7 @@ final class PgGroup extends CopyGroup {
     }
 
     /// Puts a database that FCI has never seen into the data directory.
-    void createDatabase(TestCopy copy) throws Exception {
+    void createDatabase(TestCopy copy) throws IOException, InterruptedException {
         run("cp", "-aT", PgTemplate.DATA, layout(copy).data());
     }
 

@@ -8,6 +8,7 @@ import io.fci.copy.testing.Installation;
 import io.fci.copy.testing.MountNamespace;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
@@ -31,7 +32,7 @@ class PgMountsTest {
     private MountNamespace mounts;
 
     @BeforeEach
-    void createVolume() throws Exception {
+    void createVolume() throws IOException, InterruptedException {
         mounts = new MountNamespace(n2);
         Files.writeString(Files.createDirectory(volume).resolve("file"), "mine");
         Installation.giveToUser(volume);

@@ -145,7 +145,7 @@ class PgTimelineChangeTest {
     }
 
     /// As if the stream of the newest timeline had broken off.
-    private void streamFirstPage() throws Exception {
+    private void streamFirstPage() throws IOException, InterruptedException {
         var bytes = Files.readAllBytes(segment(end.term()));
         Arrays.fill(bytes, PAGE_BYTES, bytes.length, (byte) 0);
         install(segment(group.term()), bytes);
@@ -158,7 +158,7 @@ class PgTimelineChangeTest {
                 .as("the first byte that timeline %d lacks", timeline).isNegative();
     }
 
-    private void install(Path file, byte[] content) throws Exception {
+    private void install(Path file, byte[] content) throws IOException, InterruptedException {
         Files.move(Installation.giveToUser(Files.write(n2.disk.resolve("next"), content)), file);
     }
 

@@ -161,7 +161,7 @@ class DriverProgramTest {
         return hold;
     }
 
-    private Path put(String name, String text) throws Exception {
+    private Path put(String name, String text) throws IOException, InterruptedException {
         return Files.move(Installation.giveToUser(Files.writeString(copy.disk.resolve("next"), text + "\n")),
                 copy.disk.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }

@@ -87,11 +87,11 @@ final class RedisGroup extends CopyGroup {
         Await.until(copy + " catches up", () -> keys(copy).equals(keys(primary())));
     }
 
-    void put(TestCopy copy, String key) throws Exception {
+    void put(TestCopy copy, String key) throws IOException, InterruptedException {
         assertThat(call(copy, "SET", key, "")).isEqualTo("OK");
     }
 
-    List<String> keys(TestCopy copy) throws Exception {
+    List<String> keys(TestCopy copy) throws IOException, InterruptedException {
         return call(copy, "KEYS", "*").lines().sorted().toList();
     }
 
@@ -106,11 +106,11 @@ final class RedisGroup extends CopyGroup {
         return dumps;
     }
 
-    String call(TestCopy copy, String... command) throws Exception {
+    String call(TestCopy copy, String... command) throws IOException, InterruptedException {
         return attempt(copy, command).require();
     }
 
-    private ToolRun attempt(TestCopy copy, String... command) throws Exception {
+    private ToolRun attempt(TestCopy copy, String... command) throws IOException, InterruptedException {
         return Installation.attempt("redis-cli", "-h", copy.address, "-p", port(), List.of(command));
     }
 }

@@ -123,7 +123,7 @@ public abstract class CopyGroup implements AfterEachCallback {
     }
 
     @Override
-    public void afterEach(ExtensionContext context) throws Exception {
+    public void afterEach(ExtensionContext context) throws IOException, InterruptedException {
         try (reservation) {
             for (var copy : copies) {
                 var report = new AssertionError(copy.report());

@@ -8,6 +8,7 @@ import static io.fci.copy.testing.DiskStep.Operation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ public final class CrashImages {
     }
 
     /// Runs the check once for each image, with the copy stopped and the image on its disk.
-    public void forEach(Executable check) throws Exception {
+    public void forEach(Executable check) throws IOException, InterruptedException {
         for (var image : images.values()) {
             copy.restore(image.directory());
             System.out.println(copy + " crashed " + image.moment());
@@ -71,7 +72,7 @@ public final class CrashImages {
         }
     }
 
-    private boolean observe(DiskStep step) throws Exception {
+    private boolean observe(DiskStep step) throws IOException, InterruptedException {
         if (!isTransient.test(step.target())) {
             if (imageIsDue || step.isByDriver() && !isBulk(step)) {
                 takeImage(steps.isEmpty() ? "at the beginning" : "after " + steps.getLast());
@@ -100,7 +101,7 @@ public final class CrashImages {
         return Integer.bitCount(number) == 1 && Integer.numberOfTrailingZeros(number) % SAMPLE_BITS == 0;
     }
 
-    private void takeImage(String moment) throws Exception {
+    private void takeImage(String moment) throws IOException, InterruptedException {
         var listing = Installation.run("find", copy.disk, "-type", "f", "-printf", "%P\\t%s %T@\\n", "-o", "-printf",
                 "%P\\t%m\\n").lines().filter(line -> !isTransient.test(line.split("\t", 2)[0])).sorted().toList();
         if (!images.containsKey(listing)) {

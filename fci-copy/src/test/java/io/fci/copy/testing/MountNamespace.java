@@ -30,12 +30,12 @@ public final class MountNamespace implements AutoCloseable {
         return Installation.IS_ROOT ? List.of() : List.of(words);
     }
 
-    public void bind(Path source, Path point) throws Exception {
+    public void bind(Path source, Path point) throws IOException, InterruptedException {
         run(Installation.asUser(), "mkdir", "-p", point);
         run(enter, "mount", "--no-mtab", "--bind", source, point);
     }
 
-    public void unmount(Path point) throws Exception {
+    public void unmount(Path point) throws IOException, InterruptedException {
         run(enter, "umount", "--no-mtab", point);
     }
 

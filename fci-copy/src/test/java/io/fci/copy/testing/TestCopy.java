@@ -82,7 +82,7 @@ public final class TestCopy {
     }
 
     /// Runs the check that precedes the creation of a group.
-    public ToolRun checkLayout(boolean source) throws Exception {
+    public ToolRun checkLayout(boolean source) throws IOException, InterruptedException {
         return Installation.attempt(command(CopyCommand.class), "check", source, false, arguments.apply(this));
     }
 
@@ -108,7 +108,7 @@ public final class TestCopy {
     }
 
     /// Kills all its processes.
-    public void crash() throws Exception {
+    public void crash() throws IOException, InterruptedException {
         if (process.isPresent()) {
             // First, so that it cannot react to its server's death.
             process.get().destroyForcibly().waitFor();
@@ -121,7 +121,7 @@ public final class TestCopy {
     }
 
     /// Ends a copy whose disk is no longer needed.
-    void dispose() throws Exception {
+    void dispose() throws IOException, InterruptedException {
         if (process.isPresent() && Files.notExists(installation.classArchive)) {
             process.get().getOutputStream().close();
             process.get().waitFor(Await.LIMIT);
@@ -130,14 +130,14 @@ public final class TestCopy {
     }
 
     /// Copies the disk, which must be at rest.
-    public Path snapshot() throws Exception {
+    public Path snapshot() throws IOException, InterruptedException {
         var image = Files.createTempDirectory(directory, "image");
         run("cp", "-aT", disk, image);
         return image;
     }
 
     /// Ends the copy, and replaces its disk with a [#snapshot].
-    public void restore(Path image) throws Exception {
+    public void restore(Path image) throws IOException, InterruptedException {
         dispose();
         run("rm", "-rf", disk);
         run("cp", "-aT", image, disk);
