@@ -88,12 +88,16 @@ public final class VerbDriver implements CopyDriver {
             answered = true;
             return Optional.of(report);
         } catch (IOException e) {
-            if (answered && seen.phase != CopyReport.Phase.CLONING) {
+            if (answered && !isRebuilding()) {
                 throw e;
             }
             seen.note = "it does not answer yet: " + e.getMessage();
             return Optional.empty();
         }
+    }
+
+    private boolean isRebuilding() {
+        return running.isPresent() && seen.phase == CopyReport.Phase.CLONING;
     }
 
     private void collect(CopyGoal.Task task, long now) throws InterruptedException, CopyFailure {
@@ -127,7 +131,7 @@ public final class VerbDriver implements CopyDriver {
                     ? "its server is no longer the primary"
                     : "its server is a primary, although FCI has not promoted it");
         }
-        boolean rebuilding = running.isPresent() && seen.phase == CopyReport.Phase.CLONING;
+        boolean rebuilding = isRebuilding();
         boolean detached = achieved.orElse(null) instanceof CopyGoal.Follow && !report.connected();
         if (achieved.orElse(null) instanceof CopyGoal.Follow primary && report.connected()) {
             term = primary.term();

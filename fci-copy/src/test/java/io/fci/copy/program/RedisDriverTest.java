@@ -6,6 +6,7 @@ import static io.fci.core.state.CopyReport.Phase.STARTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.copy.testing.Await;
+import io.fci.copy.testing.Installation;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
 import java.nio.file.Files;
@@ -77,12 +78,58 @@ class RedisDriverTest {
         } finally {
             Files.setPosixFilePermissions(n2.disk, permissions);
         }
-        if (persistence == RedisGroup.Persistence.APPEND_ONLY) {
-            // After three failures, Redis would wait for a minute.
-            group.call(n2, "BGREWRITEAOF");
-        }
         group.awaitCaughtUp(n2);
         assertThat(n2.status().details().note()).isEmpty();
+    }
+
+    @Test
+    void aServerThatStopsAnsweringForAWhileIsNotClonedAgain() throws Exception {
+        group.start(n1, "replicated");
+        group.use(RedisGroup.Persistence.APPEND_ONLY, n2);
+        try (var rewrite = n2.hold(step -> step.is(RENAME, "temp-rewriteaof-bg-.*"))) {
+            n2.start().order(group.follow());
+            rewrite.awaitHeld();
+            var server = group.info(n2, "process_id");
+            Installation.run("kill", "-STOP", server);
+            n2.await("reports the silence", status -> status.details().note().contains("does not answer"));
+            int reports = n2.statuses().size();
+            n2.await("has timed out again", _ -> n2.statuses().size() > reports);
+            Installation.run("kill", "-CONT", server);
+        }
+        group.awaitCaughtUp(n2);
+        assertThat(group.info(n1, "sync_full")).isEqualTo("1");
+    }
+
+    @Test
+    void aSaveThatRedisKillsDoesNotCount() throws Exception {
+        group.start(n1, "replicated");
+        group.use(RedisGroup.Persistence.DISKLESS_LOAD, n2);
+        group.createData(n2, "earlier");
+        n2.start().seal();
+        try (var save = n2.hold(step -> step.is(RENAME, "dump.rdb")
+                && Files.exists(n2.disk.resolve("dump.rdb.before-fci")))) {
+            n2.order(group.follow());
+            save.awaitHeld();
+            // A second full synchronisation kills the save, and leaves its status at "ok".
+            group.call(n2, "REPLICAOF", "NO", "ONE");
+            group.call(n2, "REPLICAOF", n1.address, group.info(n1, "tcp_port"));
+            Await.until("the clone streams again", () -> group.info(n2, "master_link_status").equals("up"));
+        }
+        n2.awaitIdOtherThan("");
+        n2.crash();
+        n2.start().seal();
+        assertThat(group.keys(n2)).containsExactly("replicated");
+    }
+
+    @Test
+    void aServerThatServesNoStaleDataHasItsKeysSetAside() throws Exception {
+        group.start(n1, "replicated");
+        group.createData(n2, "earlier");
+        n2.start().seal();
+        group.call(n2, "CONFIG", "SET", "replica-serve-stale-data", "no");
+        group.attach(n2);
+        assertThat(group.dumpsSetAside(n2)).singleElement().asString().contains("earlier");
+        assertThat(group.call(n2, "CONFIG", "GET", "replica-serve-stale-data")).endsWith("no");
     }
 
     @Test

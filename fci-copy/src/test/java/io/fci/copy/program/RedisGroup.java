@@ -106,6 +106,11 @@ final class RedisGroup extends CopyGroup {
         return dumps;
     }
 
+    String info(TestCopy copy, String field) throws IOException, InterruptedException {
+        return call(copy, "INFO").lines().filter(line -> line.startsWith(field + ":")).findFirst().orElseThrow()
+                .substring(field.length() + 1).strip();
+    }
+
     String call(TestCopy copy, String... command) throws IOException, InterruptedException {
         return attempt(copy, command).require();
     }

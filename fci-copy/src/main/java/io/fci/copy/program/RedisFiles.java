@@ -1,0 +1,86 @@
+package io.fci.copy.program;
+
+import io.fci.copy.driver.DurableFile;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/// Keeps the data that a clone replaces, and gets the clone's own data onto the disk.
+final class RedisFiles {
+    private static final Duration SAVE_TIMEOUT = Duration.ofHours(1);
+    private static final long POLL_MILLIS = 50;
+    /// A longer round was a pause of the whole copy, which must not use up a timeout.
+    private static final long MAX_ROUND_MILLIS = RedisClient.TIMEOUT.toMillis() + POLL_MILLIS;
+    private static final String SERVE_STALE = "replica-serve-stale-data";
+
+    private final RedisClient redis;
+    private final Path dump;
+
+    RedisFiles(RedisClient redis) throws IOException {
+        this.redis = redis;
+        this.dump = Path.of(redis.setting("dir"), redis.setting("dbfilename"));
+    }
+
+    /// Also a dump that the server has not loaded, as with `appendonly`: `SAVE` and the synchronisation replace it.
+    void setDataAside() throws IOException {
+        var info = redis.info();
+        boolean hasKeys = info.keySet().stream().anyMatch(name -> name.matches("db[0-9]+"));
+        if (Files.exists(dump) && (!hasKeys || !"0".equals(info.get("aof_enabled")))) {
+            DurableFile.sync(Files.move(dump, freeNameBesideDump()).getParent());
+        }
+        if (hasKeys) {
+            // Without this setting, a replica that has no link refuses the command.
+            redis.pipeline(SAVE_TIMEOUT, List.of(List.of("CONFIG", "SET", SERVE_STALE, "yes"), List.of("SAVE"),
+                    List.of("CONFIG", "SET", SERVE_STALE, redis.setting(SERVE_STALE))));
+            DurableFile.sync(Files.createLink(freeNameBesideDump(), dump).getParent());
+        }
+    }
+
+    private Path freeNameBesideDump() {
+        var aside = Path.of(dump + ".before-fci");
+        for (int number = 2; Files.exists(aside); number++) {
+            aside = Path.of(dump + ".before-fci." + number);
+        }
+        return aside;
+    }
+
+    /// Writes `idLine` once a restart would load the primary's data. Failures are retried here, because a repeat of the
+    /// whole rebuild would make the primary send everything again.
+    void awaitClone(RedisCloneProgress progress, Path idFile, String idLine) throws IOException, InterruptedException {
+        long now = 0;
+        while (true) {
+            long begun = System.nanoTime();
+            Map<String, String> info = Map.of();
+            try {
+                info = redis.info();
+                switch (progress.next(info, !Files.notExists(dump), now)) {
+                    case WAIT -> {
+                    }
+                    case DELETE_OLD_DUMP -> DurableFile.delete(dump);
+                    case SAVE -> redis.call("BGSAVE");
+                    case REWRITE_AOF -> redis.call("BGREWRITEAOF");
+                    case WRITE_ID -> {
+                        DurableFile.write(idFile, idLine);
+                        return;
+                    }
+                }
+            } catch (InterruptedIOException e) {
+                throw e;
+            } catch (IOException e) {
+                if (progress.isSilentForTooLong(now)) {
+                    throw e;
+                }
+                // The driver's own requests show a server that does not answer.
+                if (!info.isEmpty()) {
+                    progress.failed("it cannot store its data: " + e.getMessage());
+                }
+            }
+            Thread.sleep(POLL_MILLIS);
+            now += Math.min((System.nanoTime() - begun) / 1_000_000, MAX_ROUND_MILLIS);
+        }
+    }
+}
