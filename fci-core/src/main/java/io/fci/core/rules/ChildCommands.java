@@ -87,16 +87,15 @@ public final class ChildCommands {
 
     /// Only this request lifts a block by work outside the lease, and operators cannot send it to a child.
     public static void bringOnline(Turn turn, Command.BringOnline c) {
-        GroupRules.bringOnline(turn, c);
-        if (!Feature.UNBLOCKED_COPIES.isIn(turn.state())) {
-            return;
-        }
-        for (var child : ChildGroups.of(turn.state(), turn.group(c.group()))) {
+        // The children first, because the parent may need one of their copies to be placed.
+        var parent = turn.state().group(c.group()).filter(_ -> Feature.UNBLOCKED_COPIES.isIn(turn.state()));
+        for (var child : parent.map(each -> ChildGroups.of(turn.state(), each)).orElse(List.of())) {
             if (child.outsideServiceBlock().isPresent()) {
                 GroupRules.bringOnline(turn,
                         new Command.BringOnline(child.name(), Optional.empty(), OptionalLong.empty()));
             }
         }
+        GroupRules.bringOnline(turn, c);
     }
 
     /// Clears the children too, and so resumes an update that a failure has halted.

@@ -36,14 +36,17 @@ final class ChildDrain {
                 && Feature.DRAINS_DURING_FAILOVER.isIn(state);
         if (!force && (hasPrimary || awaitsPrimary) && parent.replication().copy(node).isMember()) {
             int needed = CopyStates.minCopies(state, parent);
-            long others = ChildGroups.of(state, parent).stream().filter(other -> mayBeInSync(state, parent, other))
-                    .count();
-            if (others < needed) {
-                stays.accept(MessageCode.COPY_NEEDED.of(parent.name(), needed));
-                return false;
-            }
-            if (hasPrimary) {
-                return true;
+            var others = ChildGroups.of(state, parent).stream().filter(other -> mayBeInSync(state, parent, other))
+                    .map(ChildGroups::nodeOf).toList();
+            // A primary drops the copy when commits no longer need it. Without one, the others must be ready now.
+            if (hasPrimary
+                    || others.stream().filter(other -> CopyStates.isCurrentStandby(state, parent, other))
+                            .count() < needed) {
+                boolean waits = others.size() >= needed && (hasPrimary || parent.deferredStart().isPresent());
+                if (!waits) {
+                    stays.accept(MessageCode.COPY_NEEDED.of(parent.name(), needed));
+                }
+                return waits;
             }
         }
         turn.put(GroupRules.redirect(child, new Ownership.Next.Assign(Optional.empty(), Optional.empty())));
