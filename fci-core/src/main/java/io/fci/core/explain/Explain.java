@@ -30,6 +30,7 @@ import io.fci.core.state.Ownership.Waiting;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
+import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
 import io.fci.core.status.Stopping;
@@ -273,7 +274,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                 case REQUIREMENTS -> startsWhenPossible(state, group);
                 case OWNER -> "it starts when its previous owner is back, or in " + left + " on another node";
                 case RECOVERY -> "it starts in " + left + ", if a node may run it";
-                case OFFERS -> "it starts on the in-sync copy with the most data";
+                case OFFERS -> startsOnBestCopy(group, Optional.empty());
             };
         }).orElseGet(() -> startsWhenPossible(state, group));
     }
@@ -308,12 +309,20 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         return switch (next) {
             case Next.GoOffline() -> "it stays offline";
             case Next.Delete() -> "it is deleted";
-            case Next.Assign assign when assign.target().isEmpty() && group.spec().role().isPresent()
-                    && !order.isEmpty() ->
-                "it starts on the eligible copy with the most data";
+            case Next.Assign assign when group.spec().role().isPresent() && !order.isEmpty()
+                    && (assign.target().isEmpty() || CopyStates.policy(group).asynchronous()) ->
+                startsOnBestCopy(group, assign.target());
             case Next.Assign(var target, var avoid) -> target.or(() -> order.stream().filter(n -> !avoid.equals(
                     Optional.of(n))).findFirst()).map(n -> "it starts on " + n).orElse("it waits for a node");
         };
+    }
+
+    /// Describes [io.fci.core.placement.PrimaryChoice#winner].
+    private static String startsOnBestCopy(Group group, Optional<NodeName> target) {
+        return "it starts on the eligible copy with the most data"
+                + target.map(node -> ", which is " + node + " unless that is behind").orElse("")
+                + group.replication().term().avoid()
+                        .map(node -> "; " + node + " comes last, because its commits were waiting").orElse("");
     }
 
     private static String goesBack(State state, Group group, long now) {

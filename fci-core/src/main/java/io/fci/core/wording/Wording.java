@@ -74,7 +74,7 @@ public final class Wording {
             case START_AWAITS_OFFERS -> "it waits for the positions of its copies";
             case START_AWAITS_COPIES -> "it waits for a copy to start";
             case IS_BEHIND -> "had less data than {0}";
-            case PRIMARY_FAILED -> "{0} stops on {1}, and the copy with the most data takes over: {2}";
+            case PRIMARY_FAILED -> "{0} stops on {1}, and the best eligible copy takes over: {2}";
             case COPY_ADOPTED -> "{0} has adopted the data on {1} as its first copy";
             case COPY_JOINING -> "commits of {0} now wait for the copy on {1}";
             case COPY_IN_SYNC -> "the copy of {0} on {1} is in sync";
