@@ -97,13 +97,24 @@ final class PgPrimary implements PgStage {
             var server = driver.server();
             checkpoint = Optional.of(new BackgroundJob<>(() -> {
                 try (var session = server.connect(UNBOUNDED)) {
-                    return session.query("checkpoint").isEmpty();
+                    session.query("checkpoint");
+                    return session.query(endOtherSenders(lead.set())).isEmpty();
                 }
             }, driver.wake));
         }
         driver.seen.primary = Optional
                 .of(new CopyStatus.Primary(epoch, fork, set.version(), set.isAcknowledged(), set.isTampered(),
                         checkpoint.filter(BackgroundJob::isDone).isPresent(), followers));
+    }
+
+    /// A shutdown waits for every WAL sender. One whose host is unreachable would get the server killed, and this copy
+    /// would then need a rewind before commits could resume. A standby that is alive reconnects.
+    private static String endOtherSenders(CopyGoal.WaitSet set) {
+        var others = set.asynchronous()
+                ? "application_name = 'fci'"
+                : "application_name <> all (" + PgConfig.quoted("{" + String.join(",", set.dataIds()) + "}") + ")";
+        return "select pg_terminate_backend(pid) from pg_stat_replication where usename = '" + PgPrimaryAccess.ROLE
+                + "' and " + others;
     }
 
     @Override

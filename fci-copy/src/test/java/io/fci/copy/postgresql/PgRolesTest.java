@@ -135,6 +135,23 @@ class PgRolesTest {
     }
 
     @Test
+    void aPrimaryThatIsAboutToMoveDisconnectsACloneAndKeepsItsMembers() throws Exception {
+        var n3 = group.addCopy();
+        group.start(n1, n2);
+        var member = "select pid from pg_stat_replication where application_name = '" + n2.dataId() + "'";
+        var sender = group.sql(n1, member);
+        try (var clone = n3.hold(step -> step.program().equals("pg_basebackup") && step.path().contains("/base/"))) {
+            n3.start().order(group.follow());
+            clone.awaitHeld();
+            var lead = group.lead(List.of(n2.dataId()));
+            n1.order(new CopyGoal.Lead(lead.run(), lead.dataId(), lead.epoch(), lead.term(), lead.standbys(),
+                    lead.set(), true));
+            group.awaitTrue(n1, "not exists (select from pg_stat_replication where application_name = 'fci')");
+            assertThat(group.sql(n1, member)).isEqualTo(sender);
+        }
+    }
+
+    @Test
     void aCopyHasNoIdFromTheFirstWriteOfARewindUntilItIsConsistent() throws Exception {
         group.start(n1, n2);
         group.failOverAndDiverge(n2);
