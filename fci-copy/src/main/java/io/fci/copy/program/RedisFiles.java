@@ -4,10 +4,13 @@ import io.fci.copy.driver.DurableFile;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /// Keeps the data that a clone replaces, and gets the clone's own data onto the disk.
 final class RedisFiles {
@@ -16,6 +19,9 @@ final class RedisFiles {
     /// A longer round was a pause of the whole copy, which must not use up a timeout.
     private static final long MAX_ROUND_MILLIS = RedisClient.TIMEOUT.toMillis() + POLL_MILLIS;
     private static final String SERVE_STALE = "replica-serve-stale-data";
+    /// The group is the pid of the process that writes the file.
+    private static final Pattern TEMPORARY = Pattern
+            .compile("temp-(?:[0-9]+\\.|rewriteaof-(?:bg-)?)?([0-9]{1,9})\\.(?:rdb|aof)");
 
     private final RedisClient redis;
     private final Path dump;
@@ -46,6 +52,35 @@ final class RedisFiles {
             aside = Path.of(dump + ".before-fci." + number);
         }
         return aside;
+    }
+
+    /// Redis never removes the partial dumps that a crash leaves, and each may be as large as the database.
+    ///
+    /// @param before the start of this copy; a newer file may be in use
+    void deleteTemporaryFiles(Instant before) throws IOException {
+        try (var files = Files.newDirectoryStream(dump.getParent(), "temp-*")) {
+            for (var file : files) {
+                var name = TEMPORARY.matcher(file.getFileName().toString());
+                if (name.matches() && !file.equals(dump)) {
+                    deleteIfAbandoned(file, Long.parseLong(name.group(1)), before);
+                }
+            }
+        }
+    }
+
+    /// Another server may share the directory, so a file stays while the process in its name runs.
+    private static void deleteIfAbandoned(Path file, long writer, Instant before) {
+        try {
+            var written = Files.getLastModifiedTime(file).toInstant();
+            if (written.isBefore(before) && ProcessHandle.of(writer)
+                    .filter(it -> !it.info().startInstant().orElse(Instant.MIN).isAfter(written)).isEmpty()) {
+                Files.delete(file);
+            }
+        } catch (NoSuchFileException e) {
+            // Redis has finished it.
+        } catch (IOException e) {
+            System.err.println("fci-copy: cannot delete the partial dump " + file + ": " + e);
+        }
     }
 
     /// Writes `idLine` once a restart would load the primary's data. Failures are retried here, because a repeat of the

@@ -7,6 +7,7 @@ import io.fci.core.replication.CopyGoal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ final class RedisVerbs implements DriverVerbs {
 
     private final Path socket = Files.createTempDirectory("fci-redis").resolve("socket");
     private final RedisClient redis = new RedisClient(socket);
+    private final Instant started = Instant.now();
     private final String node;
     private volatile String owner = "";
     private volatile Optional<RedisCloneProgress> clone = Optional.empty();
@@ -27,10 +29,11 @@ final class RedisVerbs implements DriverVerbs {
         this.node = node;
     }
 
+    /// Without the lazy flush, a large server is silent for so long before a full synchronisation that it is killed.
     @Override
     public List<String> serverArguments() {
         return List.of("--daemonize", "no", "--supervised", "no", "--unixsocket", socket.toString(),
-                "--replica-read-only", "yes",
+                "--replica-read-only", "yes", "--replica-lazy-flush", "yes",
                 "--replicaof", NOBODY.getFirst(), NOBODY.getLast());
     }
 
@@ -71,6 +74,7 @@ final class RedisVerbs implements DriverVerbs {
             redis.call("REPLICAOF", NOBODY.getFirst(), NOBODY.getLast());
             return true;
         }
+        new RedisFiles(redis).deleteTemporaryFiles(started);
         if (RedisClient.PASSWORD.isPresent() && redis.setting("masterauth").isEmpty()) {
             redis.call("CONFIG", "SET", "masterauth", RedisClient.PASSWORD.get());
         }

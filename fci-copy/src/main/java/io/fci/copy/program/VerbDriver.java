@@ -73,7 +73,7 @@ public final class VerbDriver implements CopyDriver {
         if (report.isEmpty()) {
             return IDLE_MILLIS;
         }
-        observe(report.get());
+        observe(report.get(), task);
         if (running.isEmpty() && now >= retryAt) {
             next(goal, task)
                     .ifPresent(work -> running = Optional.of(new Running(task, new BackgroundJob<>(work, wake))));
@@ -125,17 +125,19 @@ public final class VerbDriver implements CopyDriver {
         }
     }
 
-    private void observe(DriverVerbs.Report report) throws CopyFailure {
+    private void observe(DriverVerbs.Report report, CopyGoal.Task task) throws CopyFailure {
         if (running.isEmpty() && report.primary() != promoted) {
             throw new CopyFailure(promoted
                     ? "its server is no longer the primary"
                     : "its server is a primary, although FCI has not promoted it");
         }
         boolean rebuilding = isRebuilding();
-        boolean detached = achieved.orElse(null) instanceof CopyGoal.Follow && !report.connected();
         if (achieved.orElse(null) instanceof CopyGoal.Follow primary && report.connected()) {
             term = primary.term();
         }
+        // A restarted copy is behind from its first report on, and not only once it has tried to connect.
+        boolean detached = achieved.orElse(null) instanceof CopyGoal.Follow && !report.connected()
+                || task instanceof CopyGoal.Follow && term == 0 && !report.dataId().isEmpty();
         seen.dataId = rebuilding ? "" : report.dataId();
         seen.position = new CopyPosition(term, report.offset());
         seen.enter(rebuilding

@@ -12,6 +12,7 @@ import io.fci.copy.testing.TestCopy;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,31 @@ class RedisDriverTest {
         group.attach(n2);
         assertThat(group.dumpsSetAside(n2)).singleElement().asString().contains("earlier");
         assertThat(group.call(n2, "CONFIG", "GET", "replica-serve-stale-data")).endsWith("no");
+    }
+
+    @Test
+    void thePartialDumpsOfACrashAreDeleted() throws Exception {
+        group.start(n1, "replicated");
+        // No process has this pid.
+        var abandoned = List.of("temp-9999999.rdb", "temp-1700000000.9999999.rdb", "temp-rewriteaof-bg-9999999.aof");
+        var kept = List.of("temp-" + ProcessHandle.current().pid() + ".rdb", "temp-notes.rdb");
+        for (var name : Stream.concat(abandoned.stream(), kept.stream()).toList()) {
+            Files.writeString(n2.disk.resolve(name), "partial");
+        }
+        group.attach(n2.start());
+        assertThat(abandoned).allSatisfy(name -> assertThat(n2.disk.resolve(name)).doesNotExist());
+        assertThat(kept).allSatisfy(name -> assertThat(n2.disk.resolve(name)).exists());
+        assertThat(group.call(n2, "CONFIG", "GET", "replica-lazy-flush")).endsWith("yes");
+    }
+
+    @Test
+    void aRestartedStandbySaysThatItIsBehindUntilItStreams() throws Exception {
+        group.start(n1, "replicated");
+        group.attach(n2.start());
+        n2.crash();
+        group.attach(n2.start());
+        assertThat(n2.statuses()).filteredOn(status -> status.phase() == STANDBY).isNotEmpty().allSatisfy(
+                status -> assertThat(status.details().note().isEmpty()).isEqualTo(status.position().term() > 0));
     }
 
     @Test
