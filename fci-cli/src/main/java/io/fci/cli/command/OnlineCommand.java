@@ -52,7 +52,7 @@ public final class OnlineCommand implements Callable<Integer> {
 
     private String sentence(Operation ended) {
         return ended.getName().isEmpty()
-                ? ShortNames.of(group) + " is online already."
+                ? ShortNames.of(group) + " was brought online already."
                 : terminal.mark(true) + ShortNames.of(group) + " is online"
                         + (ended.getToNode().isEmpty() ? "" : " on " + ShortNames.of(ended.getToNode())) + ".";
     }
