@@ -57,8 +57,8 @@ final class CopyScript {
         });
     }
 
-    /// copy db b PHASE [data ID] [offers OFFSET] [backlog MEGABYTES] [commits-wait]. A standby or a primary keeps its
-    /// data ID by default.
+    /// copy db b PHASE [data ID] [offers OFFSET] [backlog MEGABYTES] [commits-wait] [note TEXT]. A standby or a primary
+    /// keeps its data ID by default.
     private static Command report(State state, Group group, NodeName node, Line line) {
         var phase = CopyReport.Phase.valueOf(line.word().toUpperCase(Locale.ROOT));
         boolean hasData = phase == CopyReport.Phase.STANDBY || phase == CopyReport.Phase.PRIMARY;
@@ -66,7 +66,8 @@ final class CopyScript {
         var offset = line.next("offers") ? Optional.of(Long.parseLong(line.word())) : Optional.<Long>empty();
         long backlog = line.next("backlog") ? Long.parseLong(line.word()) << 20 : 0;
         return CopyProgress.report(group, ChildGroups.on(state, group, node).orElseThrow(), phase, dataId, offset,
-                new CopyReport.Details(0, backlog, line.next("commits-wait"), "", ""));
+                new CopyReport.Details(0, backlog, line.next("commits-wait"), "",
+                        line.next("note") ? line.word() : ""));
     }
 
     /// set-copies db [stale] [reconfirm] a b c: the owner proposes these members.

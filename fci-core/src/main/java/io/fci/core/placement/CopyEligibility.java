@@ -3,11 +3,13 @@ package io.fci.core.placement;
 import io.fci.core.placement.Finding.Rule;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Ownership;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
@@ -26,6 +28,9 @@ public final class CopyEligibility {
         }
         var child = ChildGroups.on(state, group, node.name()).orElseThrow();
         boolean owns = group.owner().filter(owner -> owner.node().equals(node.name())).isPresent();
+        if (!owns && lagsBehindWorkingPrimary(state, group, node.name())) {
+            return Optional.of(new Finding(Rule.COPY_STARTING, MessageCode.HAS_LAGGING_COPY.of(), ""));
+        }
         if (!ChildGroups.isExpected(state, child) || child.desired() == Group.Desired.OFFLINE
                 || CopyStates.isIn(state, group, node.name(), CopyReport.Phase.STANDBY)
                 || (owns && CopyStates.isIn(state, group, node.name(), CopyReport.Phase.PRIMARY))) {
@@ -36,6 +41,14 @@ public final class CopyEligibility {
                 ? new Finding(Rule.NO_COMPLETE_COPY, MessageCode.HAS_FAILED_COPY.of(failure.get()), "")
                 : new Finding(Rule.COPY_STARTING, MessageCode.HAS_STARTING_COPY
                         .of(failure.map(why -> MessageCode.REMARK.of(why)).orElse(Message.none())), ""));
+    }
+
+    /// Such a copy is better than none once the primary has failed, but no planned change may lose writes to it.
+    private static boolean lagsBehindWorkingPrimary(State state, Group group, NodeName node) {
+        return Feature.MOVES_TO_STREAMING_COPIES.isIn(state) && CopyStates.policy(group).asynchronous()
+                && group.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run
+                        && CopyStates.isIn(state, group, owner.node(), CopyReport.Phase.PRIMARY)).isPresent()
+                && CopyStates.report(state, group, node).filter(CopyReport::isCatchingUp).isPresent();
     }
 
     private static Optional<Message> missingData(State state, Group group, NodeName node) {

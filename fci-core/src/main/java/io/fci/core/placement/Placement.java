@@ -144,11 +144,13 @@ public final class Placement {
     }
 
     /// Like [#expected], but may name a node that is not eligible yet: a required standby is lost with the owner,
-    /// and if it is the last one, the primary meets the requirement.
+    /// and if it is the last one, the primary meets the requirement. A lagging copy may replace a lost primary.
     public static List<NodeName> afterOwnerLoss(State state, Group group) {
         var remaining = state;
-        for (var requirement : group.spec().localRequirements()) {
-            var copy = group.owner().flatMap(owner -> state.group(requirement.group())
+        var names = Stream.concat(Stream.of(group.name()),
+                group.spec().localRequirements().stream().map(requirement -> requirement.group()));
+        for (var name : names.toList()) {
+            var copy = group.owner().flatMap(owner -> state.group(name)
                     .filter(required -> required.spec().role().isPresent())
                     .flatMap(required -> ChildGroups.on(state, required, owner.node())));
             if (copy.isPresent()) {

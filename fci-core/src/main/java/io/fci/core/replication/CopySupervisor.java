@@ -119,11 +119,13 @@ public final class CopySupervisor {
                         .orElse(details.backlogBytes() >> 20 << 20);
         var note = current.trouble().isEmpty() ? details.note() : current.trouble();
         var shown = note.length() > CopyReport.MAX_TEXT ? Names.beginning(note, CopyReport.MAX_TEXT) : note;
+        // A standby that streams again is reported at once, because moves wait for that.
+        boolean recovered = current.phase() == Phase.STANDBY && note.isEmpty();
         return new CopyReport(epoch, attempt, current.run(), current.phase(), current.dataId(), current.offer(),
                 new CopyReport.Details(details.port(), backlog,
                         planner.stalledMillis() >= CopyStates.policy(group).standbyTimeoutMillis(),
                         details.configuration(),
-                        settled.map(CopyReport.Details::note).orElse(shown)));
+                        settled.filter(_ -> !recovered).map(CopyReport.Details::note).orElse(shown)));
     }
 
     /// Why the copy's processes have to be killed; empty if they work.

@@ -13,6 +13,7 @@ import io.fci.core.state.Copy;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Event;
 import io.fci.core.state.EventCode;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
@@ -20,6 +21,7 @@ import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -107,5 +109,16 @@ final class CopyOverrides {
                     + " copies, and would wait until the one on " + node
                     + " is cloned; first bring another standby in sync, or lower min_copies", "node", node.value());
         }
+        if (Feature.ONE_STANDBY_KEEPS_ITS_DATA.isIn(state) && standbys.equals(List.of(node))
+                && ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf)
+                        .anyMatch(other -> !other.equals(node) && isBeingRebuilt(state, group, other))) {
+            throw Refused.because(WOULD_DISRUPT, "the copy on " + node + " is the only standby of group '"
+                    + group.name() + "' with data; repeat this when the other one is cloned", "node", node.value());
+        }
+    }
+
+    private static boolean isBeingRebuilt(State state, Group group, NodeName node) {
+        return CopyStates.report(state, group, node).filter(report -> report.phase() == CopyReport.Phase.CLONING
+                || group.replication().copy(node).discard().isPresent()).isPresent();
     }
 }

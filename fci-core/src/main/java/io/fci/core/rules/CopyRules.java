@@ -14,6 +14,7 @@ import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.EventCode;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
@@ -22,6 +23,7 @@ import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.Replication;
 import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.Times;
@@ -186,12 +188,24 @@ public final class CopyRules {
             throw Refused.because(STALE, "the owner of group " + group.name() + " has changed");
         }
         Operations.running(turn, group).filter(each -> RequirementResults.servesUntilStopped(turn.state(), group, each))
-                .filter(each -> each.outage().from().equals(OptionalLong.of(each.course().started().clusterTime())))
-                .ifPresent(operation -> {
-                    turn.put(operation.withOutageFrom(turn.now()));
+                .ifPresent(operation -> earlierOutageMillis(turn, group, operation).ifPresent(earlier -> {
+                    turn.put(operation.withOutageFrom(turn.now() - earlier));
                     event(turn, Severity.INFO, EventCode.PRIMARY_PREPARED, group, c.node(),
                             MessageCode.PRIMARY_PREPARED, turn.now() - operation.course().started().clusterTime());
-                });
+                }));
+    }
+
+    /// How long the service was away before it served during this operation; empty if it is still away.
+    private static OptionalLong earlierOutageMillis(Turn turn, Group group, Operation operation) {
+        var from = operation.outage().from();
+        if (from.equals(OptionalLong.of(operation.course().started().clusterTime()))) {
+            return OptionalLong.of(0);
+        }
+        var resources = group.resources().values();
+        return from.isPresent() && Feature.OUTAGES_WITHOUT_SERVING_TIME.isIn(turn.state())
+                && resources.stream().allMatch(each -> each.phase() == ResourceState.Phase.ONLINE)
+                        ? resources.stream().mapToLong(each -> Math.max(0, each.since() - from.getAsLong())).max()
+                        : OptionalLong.empty();
     }
 
     /// @param more the arguments of the message that follow the group and the node

@@ -30,4 +30,9 @@ public record CopyReport(long epoch, int attempt, String run, Phase phase, Strin
     public record Details(int port, long backlogBytes, boolean commitsWait, String configuration, String note) {
         public static final Details NONE = new Details(0, 0, false, "", "");
     }
+
+    /// Of an asynchronous copy: its note says why it does not stream from the primary.
+    public boolean isCatchingUp() {
+        return phase == Phase.STANDBY && !details.note().isEmpty();
+    }
 }

@@ -151,7 +151,13 @@ public enum Feature {
     /// A drain keeps a copy that commits need also while its group is between two primaries.
     DRAINS_DURING_FAILOVER(5),
     /// Bringing a group online lifts the blocks that work outside the lease has put on its copies.
-    UNBLOCKED_COPIES(5);
+    UNBLOCKED_COPIES(5),
+    /// A working asynchronous primary is not moved to a copy that does not stream from it.
+    MOVES_TO_STREAMING_COPIES(5),
+    /// The last standby of an asynchronous group is not rebuilt while another one is.
+    ONE_STANDBY_KEEPS_ITS_DATA(5),
+    /// A move that interrupts a failover does not count the time for which the new primary has served.
+    OUTAGES_WITHOUT_SERVING_TIME(5);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;
