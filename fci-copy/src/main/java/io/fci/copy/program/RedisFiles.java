@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /// Keeps the data that a clone replaces, and gets the clone's own data onto the disk.
@@ -85,10 +86,11 @@ final class RedisFiles {
 
     /// Writes `idLine` once a restart would load the primary's data. Failures are retried here, because a repeat of the
     /// whole rebuild would make the primary send everything again.
-    void awaitClone(RedisCloneProgress progress, Path idFile, String idLine) throws IOException, InterruptedException {
+    void awaitClone(RedisCloneProgress progress, LongSupplier monotonicNanos, Path idFile, String idLine)
+            throws IOException, InterruptedException {
         long now = 0;
         while (true) {
-            long begun = System.nanoTime();
+            long begun = monotonicNanos.getAsLong();
             Map<String, String> info = Map.of();
             try {
                 info = redis.info();
@@ -115,7 +117,7 @@ final class RedisFiles {
                 }
             }
             Thread.sleep(POLL_MILLIS);
-            now += Math.min((System.nanoTime() - begun) / 1_000_000, MAX_ROUND_MILLIS);
+            now += Math.min((monotonicNanos.getAsLong() - begun) / 1_000_000, MAX_ROUND_MILLIS);
         }
     }
 }

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /// Controls Redis over a Unix socket of its own. Redis cannot make writes wait, so it is always asynchronous.
 final class RedisVerbs implements DriverVerbs {
@@ -20,12 +21,14 @@ final class RedisVerbs implements DriverVerbs {
 
     private final Path socket = Files.createTempDirectory("fci-redis").resolve("socket");
     private final RedisClient redis = new RedisClient(socket);
-    private final Instant started = Instant.now();
+    private final Instant started = Files.getLastModifiedTime(socket.getParent()).toInstant();
     private final String node;
+    private final LongSupplier monotonicNanos;
     private volatile String owner = "";
     private volatile Optional<RedisCloneProgress> clone = Optional.empty();
 
-    RedisVerbs(String node) throws IOException {
+    RedisVerbs(String node, LongSupplier monotonicNanos) throws IOException {
+        this.monotonicNanos = monotonicNanos;
         this.node = node;
     }
 
@@ -100,7 +103,7 @@ final class RedisVerbs implements DriverVerbs {
         redis.pipeline(RedisClient.TIMEOUT,
                 List.of(List.of("REPLICAOF", "NO", "ONE"), List.of("REPLICAOF", NOBODY.getFirst(), NOBODY.getLast())));
         follow(Optional.of(primary));
-        files.awaitClone(progress, idFile, newIdLine());
+        files.awaitClone(progress, monotonicNanos, idFile, newIdLine());
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.fci.copy.program;
 
+import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.ServerProcess;
 import io.fci.core.replication.CopyGoal;
@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /// Brings a server to its goal with [DriverVerbs], one at a time.
@@ -51,12 +52,12 @@ public final class VerbDriver implements CopyDriver {
     }
 
     /// @param arguments the length of the driver's command, that command, and the server's
-    public static VerbDriver of(List<String> arguments, String node, CopyObservation seen, Runnable wake)
-            throws CopyFailure, IOException {
+    public static VerbDriver of(List<String> arguments, String node, LongSupplier monotonicNanos, CopyObservation seen,
+            Runnable wake) throws CopyFailure, IOException {
         int end = 1 + Integer.parseInt(arguments.getFirst());
         var driver = arguments.subList(1, end);
-        return new VerbDriver(driver.equals(List.of("redis")) ? new RedisVerbs(node) : new ProgramVerbs(driver),
-                arguments.subList(end, arguments.size()), seen, wake);
+        var verbs = driver.equals(List.of("redis")) ? new RedisVerbs(node, monotonicNanos) : new ProgramVerbs(driver);
+        return new VerbDriver(verbs, arguments.subList(end, arguments.size()), seen, wake);
     }
 
     @Override
