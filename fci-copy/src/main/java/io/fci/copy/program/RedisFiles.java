@@ -22,7 +22,7 @@ final class RedisFiles {
     private static final String SERVE_STALE = "replica-serve-stale-data";
     /// The group is the pid of the process that writes the file.
     private static final Pattern TEMPORARY = Pattern
-            .compile("temp-(?:[0-9]+\\.|rewriteaof-(?:bg-)?)?([0-9]{1,9})\\.(?:rdb|aof)");
+            .compile("temp-(?:[0-9]+\\.|rewriteaof-(?:bg-)?)?([0-9]{1,7})\\.(?:rdb|aof)");
 
     private final RedisClient redis;
     private final Path dump;

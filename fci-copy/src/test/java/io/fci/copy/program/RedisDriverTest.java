@@ -138,7 +138,7 @@ class RedisDriverTest {
         group.start(n1, "replicated");
         // No process has this pid.
         var abandoned = List.of("temp-9999999.rdb", "temp-1700000000.9999999.rdb", "temp-rewriteaof-bg-9999999.aof");
-        var kept = List.of("temp-" + ProcessHandle.current().pid() + ".rdb", "temp-notes.rdb");
+        var kept = List.of("temp-" + ProcessHandle.current().pid() + ".rdb", "temp-20240101.rdb");
         for (var name : Stream.concat(abandoned.stream(), kept.stream()).toList()) {
             Files.writeString(n2.disk.resolve(name), "partial");
         }

@@ -10,6 +10,7 @@ import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
@@ -46,9 +47,12 @@ public final class CopyEligibility {
     /// Such a copy is better than none once the primary has failed, but no planned change may lose writes to it.
     private static boolean lagsBehindWorkingPrimary(State state, Group group, NodeName node) {
         return Feature.MOVES_TO_STREAMING_COPIES.isIn(state) && CopyStates.policy(group).asynchronous()
+        // PostgreSQL's standbys also have notes while they stream.
+                && group.spec().replicated().orElseThrow().engine() instanceof Replicated.Driven
                 && group.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run
                         && CopyStates.isIn(state, group, owner.node(), CopyReport.Phase.PRIMARY)).isPresent()
-                && CopyStates.report(state, group, node).filter(CopyReport::isCatchingUp).isPresent();
+                && CopyStates.report(state, group, node).filter(CopyReport::isCatchingUp).isPresent()
+                && RequirementResults.ownerQualifies(state, group);
     }
 
     private static Optional<Message> missingData(State state, Group group, NodeName node) {

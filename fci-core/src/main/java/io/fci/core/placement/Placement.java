@@ -75,7 +75,12 @@ public final class Placement {
     /// next preferred node or, if the group prefers none, the node with the fewest groups.
     public static Optional<NodeName> afterFailure(State state, GroupName group, GroupSpec spec, NodeName owner,
             boolean nodeLost) {
-        return successors(state, group, spec, owner, nodeLost).stream().findFirst();
+        return successors(withoutPrimary(state, group, owner), group, spec, owner, nodeLost).stream().findFirst();
+    }
+
+    /// A primary that no longer serves may be replaced by a copy that lags behind it.
+    private static State withoutPrimary(State state, GroupName group, NodeName owner) {
+        return Feature.MOVES_TO_STREAMING_COPIES.isIn(state) ? withoutCopy(state, group, owner) : state;
     }
 
     private static List<NodeName> successors(State state, GroupName group, GroupSpec spec, NodeName owner,
@@ -90,7 +95,8 @@ public final class Placement {
 
     /// After the owner has lost the network of the group's clients.
     public static Optional<NodeName> afterIsolation(State state, GroupName group, GroupSpec spec, NodeName owner) {
-        return lastResortsLast(state, group, spec, preferredFirst(state, group, spec, owner)).stream().findFirst();
+        var order = preferredFirst(withoutPrimary(state, group, owner), group, spec, owner);
+        return lastResortsLast(state, group, spec, order).stream().findFirst();
     }
 
     private static List<NodeName> preferredFirst(State state, GroupName group, GroupSpec spec, NodeName owner) {
@@ -147,18 +153,22 @@ public final class Placement {
     /// and if it is the last one, the primary meets the requirement. A lagging copy may replace a lost primary.
     public static List<NodeName> afterOwnerLoss(State state, Group group) {
         var remaining = state;
-        var names = Stream.concat(Stream.of(group.name()),
-                group.spec().localRequirements().stream().map(requirement -> requirement.group()));
-        for (var name : names.toList()) {
-            var copy = group.owner().flatMap(owner -> state.group(name)
-                    .filter(required -> required.spec().role().isPresent())
-                    .flatMap(required -> ChildGroups.on(state, required, owner.node())));
-            if (copy.isPresent()) {
-                var stopped = copy.get().withOwnership(new Unowned(Optional.empty()));
-                remaining = remaining.withGroups(remaining.groups().with(stopped));
+        if (group.owner().isPresent()) {
+            var owner = group.owner().get().node();
+            remaining = withoutCopy(remaining, group.name(), owner);
+            for (var requirement : group.spec().localRequirements()) {
+                remaining = withoutCopy(remaining, requirement.group(), owner);
             }
         }
         return expected(remaining, group);
+    }
+
+    /// The state in which the node's copy of a replicated group has stopped.
+    private static State withoutCopy(State state, GroupName group, NodeName node) {
+        return state.group(group).filter(each -> each.spec().role().isPresent())
+                .flatMap(each -> ChildGroups.on(state, each, node))
+                .map(copy -> state.withGroups(state.groups().with(copy.withOwnership(new Unowned(Optional.empty())))))
+                .orElse(state);
     }
 
     /// The same of a group that there is not yet.

@@ -31,7 +31,7 @@ public record CopyReport(long epoch, int attempt, String run, Phase phase, Strin
         public static final Details NONE = new Details(0, 0, false, "", "");
     }
 
-    /// Of an asynchronous copy: its note says why it does not stream from the primary.
+    /// Of a copy of Redis or a driver program: its note says why it does not stream from the primary.
     public boolean isCatchingUp() {
         return phase == Phase.STANDBY && !details.note().isEmpty();
     }

@@ -152,7 +152,7 @@ public enum Feature {
     DRAINS_DURING_FAILOVER(5),
     /// Bringing a group online lifts the blocks that work outside the lease has put on its copies.
     UNBLOCKED_COPIES(5),
-    /// A working asynchronous primary is not moved to a copy that does not stream from it.
+    /// A working asynchronous primary of Redis or a driver program is not moved to a copy that does not stream.
     MOVES_TO_STREAMING_COPIES(5),
     /// The last standby of an asynchronous group is not rebuilt while another one is.
     ONE_STANDBY_KEEPS_ITS_DATA(5),

@@ -83,8 +83,8 @@ public final class Wording {
             case PRIMARY_PREPARED ->
                 "the primary of {0} on {1} is ready to stop after {2} ms, and has served until now";
             case COPY_PROMOTED -> "the copy of {0} on {1} is the primary of term {2}";
-            case COPY_REWINDING -> "the copy of {0} on {1} has changes that the primary lacks, and is being rewound";
-            case COPY_CLONING -> "the copy of {0} on {1} is being cloned from the primary";
+            case COPY_REWINDING -> "the copy of {0} on {1} has changes that the primary lacks, and is rewound";
+            case COPY_CLONING -> "the copy of {0} on {1} is cloned from the primary";
             case COPY_REBUILD_ORDERED -> "the copy of {0} on {1} is to be rebuilt";
             case COPIES_UNCONFIRMED -> "the replication setting of {0} was changed on {1}; it is restored, and"
                     + " all standbys must be confirmed again";
