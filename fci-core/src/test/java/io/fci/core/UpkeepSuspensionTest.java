@@ -24,6 +24,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The terms that a node gives its guard, and what it does about a group that the guard has stopped.
@@ -52,6 +53,17 @@ class UpkeepSuspensionTest {
         assertThat(terms.stopOrder()).extracting(stop -> stop.resource().value(), GuardTerms.Stop::signal)
                 .containsExactly(tuple("app", 15), tuple("ip", 0));
         assertThat(terms(settle())).as("unchanged terms are not sent again").isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"preferred a resources app, false, false", "preferred a resources disk=mount!, false, true",
+            "every-node resources app, true, false", "every-node resources disk=mount!, false, true",
+            "resources pg=postgresql:a, true, false"})
+    void onlyAGroupWithASuccessorMustBeQuietAndOneWithStorageMustExit(String spec, boolean fenced, boolean mustExit) {
+        perform("group sql " + spec);
+        var terms = terms(settle()).getFirst();
+        assertThat(terms.fenced()).isEqualTo(fenced);
+        assertThat(terms.mustExit()).isEqualTo(mustExit);
     }
 
     @Test

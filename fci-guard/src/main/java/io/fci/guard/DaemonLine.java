@@ -165,7 +165,7 @@ final class DaemonLine implements Daemon {
             case ToDaemon.Unattended m -> Optional.of(new Kind(m.getClass(), List.of(m.node())));
             case ToDaemon.Released m -> Optional.of(new Kind(m.getClass(), List.of(m.group())));
             case ToDaemon.RefusedBy m -> Optional.of(new Kind(m.getClass(), List.of(m.acceptor())));
-            case ToDaemon.GroupStopping _ -> Optional.empty();
+            case ToDaemon.GroupStopping _,ToDaemon.TeardownBlocked _ -> Optional.empty();
             case ToDaemon.Suspended _,ToDaemon.Resumed _,ToDaemon.GroupStopped _,ToDaemon.SuspensionObstacle _ ->
                 Optional.empty();
             case ToDaemon.TimeoutExtended m ->

@@ -106,6 +106,10 @@ public final class Guard {
         // What an earlier guard left behind ends before anybody may say that its incarnation is over.
         var found = clean(machine, leaseFiles.left(), () -> new GuardExecutor(machine, profile, grant, reaper,
                 settings.data(), settings.run(), leaseFiles, _ -> {}, FencingMechanisms.NONE, log).runStopActions());
+        var fenceRecord = new SelfFenceRecord(settings.run(), settings.data());
+        var lastEnd = fenceRecord.take(log).map(why -> new ToDaemon.TornDown(0, LeaseLossReason.GUARD_EXITED,
+                "the node fenced itself: " + why, found.map(ToDaemon.TornDown::steps).orElse(List.of())))
+                .or(() -> found);
         // The daemon needs longer to start than what follows here, and tries again until this guard listens: a node that returns is
         // needed.
         var daemonSeen = new AtomicBoolean();
@@ -125,8 +129,8 @@ public final class Guard {
         var plane = new LeasePlane(settings, profile, keyring);
         var watchdog = watchdog(settings, profile, concerns, log);
         var lease = new LeaseLoop(settings, profile, guard, plane, grant, machine, launcher, watchdog,
-                found, log);
-        var fence = new SelfFence(settings.selfFence(), watchdog);
+                lastEnd, log);
+        var fence = new SelfFence(settings.selfFence(), watchdog, fenceRecord);
         var executor = new GuardExecutor(machine, profile, grant, reaper, settings.data(), settings.run(), leaseFiles,
                 event -> Optional.ofNullable(newest.get()).ifPresent(line -> line.send(event)),
                 new FencingMechanisms(fence::fence, fence.kind().restartsTheMachine(), deadlines.isPresent(),
@@ -152,7 +156,7 @@ public final class Guard {
         // What the start left behind is collected while there is no lease to be late for: the first collection with one would
         // have to copy it, for 5 ms.
         System.gc();
-        lease.start(teardown::begin, executor::apply, executor.groups(), keeper::replace, () -> {
+        lease.start(teardown::begin, executor::apply, executor::killAll, executor.groups(), keeper::replace, () -> {
             log.error("Launcher exited, stopping all groups and exiting");
             Thread.ofPlatform().name("exit").start(() -> System.exit(UNWATCHED));
         });

@@ -41,7 +41,6 @@ final class LeaseLoop {
     private final Profile profile;
     private final LeasePlane plane;
     private final LeaseGrant permission;
-    private final Machine machine;
     private final LauncherLine launcher;
     private final DeadlineRelay relay;
     private final Watchdog watchdog;
@@ -55,6 +54,7 @@ final class LeaseLoop {
     private final Consumer<ToDaemon.Overdue> overdueReporter = this::reportOverdue;
     private Consumer<TeardownWorker.Loss> teardown = _ -> {};
     private Consumer<MachineEffect> machineEffects = _ -> {};
+    private Runnable killAll = () -> {};
     private OpenGroups groups = OpenGroups.NONE;
     private Runnable daemonSilent = () -> {};
     private Runnable launcherGone = () -> {};
@@ -73,7 +73,6 @@ final class LeaseLoop {
         this.profile = profile;
         this.plane = plane;
         this.permission = permission;
-        this.machine = machine;
         this.launcher = launcher;
         this.watchdog = watchdog;
         this.log = log;
@@ -108,10 +107,11 @@ final class LeaseLoop {
     }
 
     /// None of them may block: `begin`, `silent`, which ends a daemon that hangs, and `unwatched`, which ends this guard.
-    void start(Consumer<TeardownWorker.Loss> begin, Consumer<MachineEffect> onMachine, OpenGroups open, Runnable silent,
-            Runnable unwatched) {
+    void start(Consumer<TeardownWorker.Loss> begin, Consumer<MachineEffect> onMachine, Runnable kill, OpenGroups open,
+            Runnable silent, Runnable unwatched) {
         teardown = begin;
         machineEffects = onMachine;
+        killAll = kill;
         groups = open;
         daemonSilent = silent;
         launcherGone = unwatched;
@@ -168,6 +168,7 @@ final class LeaseLoop {
         boolean more = obey();
         long now = BootClock.now();
         perform(keeper.round(now));
+        permission.quorumAnswers(keeper.quorumAnswers(now));
         relay.serveDemand();
         plane.greet(now);
         launcher.alive(now);
@@ -277,7 +278,7 @@ final class LeaseLoop {
                 relay.enforce();
             }
             case Effect.Plain.STARVE -> watchdog.starve();
-            case Effect.Plain.KILL_ALL -> machine.processes().killAll();
+            case Effect.Plain.KILL_ALL -> killAll.run();
             case Effect.Plain.CLOSE_GATE -> relay.closeGate();
             case Effect.Plain.NOTHING_HELD -> launcher.nothingHeld();
             case Effect.Plain.REPLACE_DAEMON -> daemonSilent.run();

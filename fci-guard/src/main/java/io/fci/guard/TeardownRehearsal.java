@@ -25,6 +25,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
@@ -88,6 +89,9 @@ final class TeardownRehearsal {
         await("a test process did not freeze", () -> freezers.isFrozen(GROUP));
         freezers.warmUp(GROUP);
         freezers.usesIoUring(GROUP);
+        freezers.isFreeOfIoUring(GROUP);
+        freezers.isQuiet(GROUP);
+        freezers.isEmptyExcept(Set.of(GROUP));
         freezers.killSpawnedWhileFrozen(GROUP);
         freezers.killUngrouped();
     }

@@ -87,6 +87,13 @@ class LauncherEscalationTest {
         assertKilledAt(5_010 + WINDOW + (WINDOW + 1) / 2);
     }
 
+    @Test
+    void aGroupWithoutALimitStaysFrozenForTheGuardsScan() throws Exception {
+        Files.writeString(home.resolve("suspendable/orders.7"), "0 lease\n");
+        setTime("uptime", ESCALATE - 1);
+        assertKilledAt(LATEST);
+    }
+
     private void expire() throws Exception {
         var unlisted = group("unlisted.7");
         launcher.getOutputStream().write("D %d %d %d %dS\n".formatted(FREEZE, FREEZE, ESCALATE, WINDOW)
@@ -97,7 +104,7 @@ class LauncherEscalationTest {
 
     private void assertKilledAt(int time) throws Exception {
         // Its limit ends just before. Sweeps go in the order of names, so its kill proves that the other was spared.
-        Files.writeString(home.resolve("suspendable/witness.7"), (time - 1 - FREEZE) + " lease\n");
+        Files.writeString(home.resolve("suspendable/witness.7"), (time - 1 - FREEZE) + " fenced\n");
         var witness = group("witness.7");
         expire();
         setTime("uptime", time - 1);

@@ -7,7 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each way to fence, with the settings that ask for it, up to the call that would restart this machine.
 class SelfFenceTest {
@@ -23,6 +27,23 @@ class SelfFenceTest {
             """;
 
     private final List<String> done = new ArrayList<>();
+    private final CompletableFuture<String> recorded = new CompletableFuture<>();
+
+    @Test
+    void theReasonIsRecorded() throws Exception {
+        fence("self_fence=kill").fence("a test");
+        assertThat(recorded.get()).isEqualTo("a test");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theNextGuardFindsTheReasonOnce(boolean reset, @TempDir Path run, @TempDir Path data) throws Exception {
+        var record = new SelfFenceRecord(run, data);
+        record.write("task 7 (db)\nhangs", reset);
+        assertThat(reset ? run : data).isEmptyDirectory();
+        assertThat(record.take(_ -> {})).contains("task 7 (db) hangs");
+        assertThat(record.take(_ -> {})).isEmpty();
+    }
 
     @Test
     void killEndsTheGuardAndNothingElse() throws Exception {
@@ -72,7 +93,7 @@ class SelfFenceTest {
             public void disarm() {
                 done.add("disarm");
             }
-        }, restart, status -> done.add("halt " + status));
+        }, restart, status -> done.add("halt " + status), recorded::complete);
     }
 
     private static String hostname() throws IOException {

@@ -488,7 +488,7 @@ public final class Monitor implements AutoCloseable {
         return new GroupTerms(terms.suspendLimitMillis(), terms.fenced(), terms.stopOrder().stream()
                 .map(stop -> new GroupTerms.StopStep(stop.resource().value(), stop.signal(),
                         Math.clamp(stop.timeoutMillis(), 0, Integer.MAX_VALUE)))
-                .toList(), terms.serviceRecorded());
+                .toList(), terms.serviceRecorded(), terms.mustExit());
     }
 
     private void begin(long number, Step step, Work.Doing doing) {

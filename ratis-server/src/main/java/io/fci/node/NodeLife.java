@@ -65,6 +65,7 @@ public final class NodeLife implements AutoCloseable {
     private final ReplacementPlanner replacement;
     private volatile Consumer<String> giveUp = _ -> {};
     private volatile boolean open = true;
+    private Optional<String> blockedTeardown = Optional.empty();
     private volatile OptionalLong strandedSince = OptionalLong.empty();
     /// Only by the loop: under this daemon.
     private boolean lived;
@@ -111,6 +112,8 @@ public final class NodeLife implements AutoCloseable {
         record Lost(long incarnation) implements News {}
 
         record TornDown(Teardown teardown) implements News {}
+
+        record TeardownBlocked(String reason) implements News {}
 
         record Reached(Reach reach) implements News {}
 
@@ -187,6 +190,11 @@ public final class NodeLife implements AutoCloseable {
     /// @param teardown of incarnation 0: of whatever an earlier guard left behind
     public void tornDown(Teardown teardown) {
         news.add(new News.TornDown(teardown));
+    }
+
+    /// A killed task keeps this node from rejoining.
+    public void teardownBlocked(String reason) {
+        news.add(new News.TeardownBlocked(reason));
     }
 
     /// Whether a majority could acknowledge a lease, while there is none; who could not.
@@ -284,6 +292,7 @@ public final class NodeLife implements AutoCloseable {
             case News.Welcome(var guard, var holds) -> {
                 life.welcome(guard, holds);
                 facts.welcome(guard.concerns());
+                blockedTeardown = Optional.empty();
             }
             case News.Lost(var incarnation) -> {
                 life.lost(incarnation);
@@ -293,7 +302,12 @@ public final class NodeLife implements AutoCloseable {
             case News.Resumed() -> facts.endSuspension(now());
             case News.RefusedBy(var voter, var incarnation) -> replacement.refused(voter, incarnation, now());
             case News.ShuttingDown() -> replacement.shuttingDown();
-            case News.TornDown(var done) -> life.tornDown(done);
+            case News.TornDown(var done) -> {
+                life.tornDown(done);
+                blockedTeardown = Optional.empty();
+            }
+            case News.TeardownBlocked(var reason) ->
+                blockedTeardown = Optional.of("it rejoins when a killed task has exited: " + reason);
             case News.Reached(var newer) -> life.reach(newer);
             case News.Acknowledged(var incarnation) -> life.acknowledged(incarnation);
             case News.Superseded() -> life.superseded();
@@ -316,7 +330,12 @@ public final class NodeLife implements AutoCloseable {
         var deed = life.next(state, surroundings.decides().getAsBoolean(), now());
         noteStranded(state, deed);
         return switch (deed) {
-            case Deed.Rest(var millis) -> millis;
+            case Deed.Rest(var millis) -> {
+                if (blockedTeardown.isPresent()) {
+                    facts.reportConcerns(state, node(state).life().last(), blockedTeardown, now());
+                }
+                yield millis;
+            }
             case Deed.Inform(var roster) -> {
                 hands.view(RosterMessages.of(roster));
                 yield step();

@@ -35,6 +35,7 @@ final class LivenessWiring implements DiskStallListener {
         connectOwnLease(news, losses);
         connectHandover(news, new GroupHandoverExecutor(journal, this::askForGroup, clock));
         news.on(ToDaemon.RefusedBy.class, m -> life.refusedBy(new NodeName(m.acceptor()), m.incarnation()));
+        news.on(ToDaemon.TeardownBlocked.class, m -> life.teardownBlocked(m.reason()));
         news.on(ToDaemon.ShutDown.class, _ -> life.shuttingDown());
         life.onReplacement(why -> guard.tell(new ToGuard.GiveUp(LeaseLossReason.REFUSED_BY_VOTER, why)));
     }

@@ -243,7 +243,7 @@ public final class DaemonTwin {
             case ToDaemon.RefusedBy m -> life.refusedBy(m);
             case ToDaemon.Unattended m -> handover.unattended(m);
             case ToDaemon.Released m -> handover.released(m);
-            case ToDaemon.GroupStopping _,ToDaemon.SuspensionObstacle _ -> {
+            case ToDaemon.GroupStopping _,ToDaemon.SuspensionObstacle _,ToDaemon.TeardownBlocked _ -> {
                 // Only the status depends on it.
             }
             case ToDaemon.Health _,ToDaemon.Plane _,ToDaemon.Overdue _,ToDaemon.Alive _ -> {

@@ -159,6 +159,7 @@ public final class GuardTwin {
         bending.forgedContacts(host).forEach((voter, message) -> perform(keeper.receive(now(), voter, message)));
         perform(keeper.round(now()));
         bending.replayedAcks().forEach((voter, ack) -> perform(keeper.receive(now(), voter, ack)));
+        hands.authority.lease().quorumAnswers(keeper.quorumAnswers(now()));
         relay.serveDemand();
         launcher.alive(now());
         looked = now();
@@ -334,7 +335,7 @@ public final class GuardTwin {
             case Effect.Plain.STARVE -> {
                 // Whoever pets says until when; nobody does now.
             }
-            case Effect.Plain.KILL_ALL -> hands.kernel.killAll();
+            case Effect.Plain.KILL_ALL -> hands.suspension.killAll();
             case Effect.Plain.CLOSE_GATE -> relay.closeGate();
             case Effect.Plain.NOTHING_HELD -> launcher.nothingHeld();
             case Effect.Plain.REPLACE_DAEMON -> host.replaceDaemon();

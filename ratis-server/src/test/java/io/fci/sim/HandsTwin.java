@@ -537,23 +537,13 @@ final class HandsTwin {
     // ---- the teardown
 
     void tearDown(Runnable done) {
-        long bound = host.clock.now() + host.profile.reactionNanos();
-        guard.alive.after("hands", world.dice.delay(200 * Timeline.MICRO, 3 * Timeline.MILLI),
-                () -> tearDown(bound, done));
-    }
-
-    private void tearDown(long bound, Runnable done) {
-        if (adding == 0 && isClear()) {
+        new TeardownTwin(world, host, guard, () -> {
             if (world.keeps(Rule.A_TEARDOWN_RUNS_STOP_COMMANDS)) {
                 cleanup.stopAll(stopped -> tornDown(stopped, done));
             } else {
                 tornDown(true, done);
             }
-        } else if (host.clock.now() >= bound) {
-            host.fence();
-        } else {
-            guard.alive.after("hands", 500 * Timeline.MICRO, () -> tearDown(bound, done));
-        }
+        }).start();
     }
 
     private void tornDown(boolean stopped, Runnable done) {
@@ -564,9 +554,5 @@ final class HandsTwin {
         } else {
             host.fence();
         }
-    }
-
-    private boolean isClear() {
-        return stops.clearAll(_ -> {}).isStopped();
     }
 }

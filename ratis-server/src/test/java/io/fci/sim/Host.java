@@ -425,6 +425,7 @@ public final class Host {
     private void startGuard() {
         guardStartedAt = steered.now();
         kernel.killAll();
+        kernel.open().forEach(kernel::freeze);
         kernel.thawNode();
         run.suspendable.clear();
         run.killed.clear();

@@ -30,6 +30,8 @@ public final class Kernel {
         private boolean begun;
         /// After a kill: until when a system call in progress can take effect. It may exit much later.
         private long actsUntil = Long.MAX_VALUE;
+        /// How much longer it takes to release its memory.
+        private long exitNanos;
         /// What it does next, once it is thawed.
         private final List<Runnable> onThaw = new ArrayList<>();
 
@@ -207,8 +209,21 @@ public final class Kernel {
             if (process.stuck) {
                 return;
             }
-            clock.after(dice.delay(slowestDeath / 8, slowestDeath), () -> end(process));
+            clock.after(dice.delay(slowestDeath / 8, slowestDeath) + process.exitNanos, () -> end(process));
         }
+    }
+
+    void enlarge(Process process, long exitNanos) {
+        process.exitNanos = exitNanos;
+    }
+
+    /// It has left its last system call, and only releases its memory.
+    boolean isExiting(Process process) {
+        return process.dying && !process.stuck && clock.now() >= process.actsUntil;
+    }
+
+    List<Process> processes(EpochKey of) {
+        return List.copyOf(places.getOrDefault(of, List.of()));
     }
 
     /// It waits for a device that does not answer: no signal reaches it.

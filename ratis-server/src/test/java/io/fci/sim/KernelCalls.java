@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -173,6 +174,41 @@ final class KernelCalls implements Places, HostAddresses, Freezers {
     @Override
     public boolean isEmpty(GroupEpoch of) {
         return !host.kernel.running(key(of));
+    }
+
+    @Override
+    public boolean isEmptyExcept(Set<GroupEpoch> groups) {
+        return host.kernel.processes().stream().allMatch(process -> groups.contains(epoch(process.of)));
+    }
+
+    @Override
+    public boolean isQuiet(GroupEpoch of) {
+        return world.keeps(Rule.A_QUIET_GROUP_MAY_EXIT_SLOWLY) && host.kernel.processes(key(of)).stream()
+                .allMatch(process -> world.keeps(Rule.A_PENDING_KILL_IS_NOT_QUIET)
+                        ? host.kernel.isExiting(process)
+                        : !process.isAlive());
+    }
+
+    @Override
+    public long recaptures(GroupEpoch of) {
+        return 0;
+    }
+
+    @Override
+    public long cpuMicros(GroupEpoch of) {
+        return host.kernel.processes(key(of)).stream().anyMatch(host.kernel::isExiting)
+                ? host.clock.now() / Timeline.MICRO
+                : 0;
+    }
+
+    @Override
+    public Optional<String> describeTask(GroupEpoch of) {
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean isFreeOfIoUring(GroupEpoch of) {
+        return true;
     }
 
     @Override

@@ -201,7 +201,8 @@ final class LauncherModel {
     /// During a sweep: whether a suspendable group stays frozen. If so, another sweep follows by its limit.
     boolean spares(long limit, boolean fenced) {
         long end = times.kill() + limit;
-        if (now >= end || (state == State.ESCALATED && !verified && !fenced)) {
+        boolean mayBeScanned = state == State.EXPIRED && !fenced;
+        if ((now >= end && !mayBeScanned) || (state == State.ESCALATED && !verified && !fenced)) {
             return false;
         }
         nextSweep = Math.min(nextSweep, end);

@@ -47,7 +47,7 @@ final class LauncherTrace implements LauncherModel.Machine {
         this.slowFreeze = slowFreeze;
         this.dice = dice;
         this.script = script;
-        this.guard = new ScriptedLauncher.Guard(60, dice.oneIn(2), dice.oneIn(2), dice.between(1, 30),
+        this.guard = new ScriptedLauncher.Guard(60, dice.oneIn(2), dice.oneIn(2), dice.between(0, 30),
                 dice.between(1, 150));
         this.now = dice.between(20, dice.oneIn(2) ? 100 : 10_000_000_000L);
     }

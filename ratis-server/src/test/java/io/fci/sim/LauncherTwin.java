@@ -160,7 +160,7 @@ final class LauncherTwin implements LauncherModel.Machine {
             long limit = world.keeps(Rule.THE_LAUNCHER_ENFORCES_THE_LIMITS)
                     ? Math.ceilDiv(terms.suspendLimitMillis(), 10)
                     : NEVER;
-            if (terms.suspendLimitMillis() == 0 || host.run.killed.contains(of)
+            if (!host.run.suspendable.containsKey(of) || host.run.killed.contains(of)
                     || !model.spares(limit, terms.fenced())) {
                 if (world.keeps(Rule.A_KILLED_GROUP_GETS_A_NEW_EPOCH)) {
                     host.run.killed.add(of);

@@ -281,7 +281,7 @@ public final class MonitorTwin {
         return new GroupTerms(terms.suspendLimitMillis(), terms.fenced(), terms.stopOrder().stream()
                 .map(stop -> new GroupTerms.StopStep(stop.resource().value(), stop.signal(),
                         Math.toIntExact(stop.timeoutMillis())))
-                .toList(), terms.serviceRecorded());
+                .toList(), terms.serviceRecorded(), terms.mustExit());
     }
 
     private Result bent(Result result) {

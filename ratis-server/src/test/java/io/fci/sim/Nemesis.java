@@ -376,6 +376,12 @@ final class Nemesis {
             }
             case NEEDED_PROCESS_EXITS -> busy.forEach(this::neededProcessDies);
             case OVERTAKEN_START -> overtakeStart(host);
+            case LARGE_PROCESSES -> {
+                world.note(host + ": its processes are large");
+                host.kernel.processes()
+                        .forEach(process -> host.kernel.enlarge(process, dice.between(0, 2 * Timeline.SECOND)));
+                isolate(host.name, 0, dice.between(lease, takeover(host)));
+            }
             case DAEMON_TROUBLE -> {
                 long nanos = dice.between(2 * Timeline.SECOND, 18 * Timeline.SECOND);
                 if (dice.oneIn(8)) {

@@ -125,6 +125,10 @@ public enum Rule {
     ADDRESSES_RETURN_BEFORE_THE_THAW,
     /// The daemon's timers stop during a suspension, and a check that overlaps one does not fail (S15).
     TIMERS_PAUSE_WITH_THE_LEASE,
+    /// A killed thread counts as quiet only when it has left its last system call (A2).
+    A_PENDING_KILL_IS_NOT_QUIET,
+    /// A group whose threads are all exiting is no reason for a self-fence (A3).
+    A_QUIET_GROUP_MAY_EXIT_SLOWLY,
     /// The next change of the voters waits until every holder counts the present ones (L2).
     A_CHANGE_WAITS_FOR_EVERY_HOLDER,
     /// A guard ignores a roster that is older than the one it has (L3).
@@ -216,6 +220,8 @@ public enum Rule {
             case A_WATCHDOG_ENDS_WHAT_IS_STUCK -> world.outfit == Outfit.WATCHED;
             case THE_LAUNCHER_HAS_ITS_OWN_FREEZER, THE_LAUNCHER_ENFORCES_THE_LIMITS ->
                 suspends && world.outfit == Outfit.FENCED;
+            case A_PENDING_KILL_IS_NOT_QUIET -> suspends && world.outfit == Outfit.PLAIN;
+            case A_QUIET_GROUP_MAY_EXIT_SLOWLY -> world.suspendLimitMillis == 0 && world.outfit == Outfit.PLAIN;
             case AN_OUTAGE_GRANTS_A_GRACE -> suspends && world.ridesThrough;
             case TIMERS_PAUSE_WITH_THE_LEASE -> suspends && world.ridesThrough && world.hasChecks();
             default -> suspends || !isBetween(THE_GUARD_HAS_ITS_OWN_FREEZER, TIMERS_PAUSE_WITH_THE_LEASE);

@@ -40,7 +40,9 @@ enum Situation {
     /// One thread of the guard is so late with a start that the resource is stopped first.
     OVERTAKEN_START,
     /// Daemons cannot start, or their disks stall.
-    DAEMON_TROUBLE;
+    DAEMON_TROUBLE,
+    /// A node is cut off while its processes need seconds to exit.
+    LARGE_PROCESSES;
 
     static Optional<Situation> showing(Rule rule) {
         return Optional.ofNullable(switch (rule) {
@@ -60,6 +62,8 @@ enum Situation {
             case WHAT_ENDED_WITHOUT_A_DAEMON_IS_TOLD -> UNSEEN_EXIT;
             case A_REPORT_THAT_WAS_OVERTAKEN_IS_REPEATED -> NEEDED_PROCESS_EXITS;
             case WHAT_IS_LEFT_IS_STOPPED_AGAIN -> OVERTAKEN_START;
+            case A_PENDING_KILL_IS_NOT_QUIET -> SLOW_FREEZE;
+            case A_QUIET_GROUP_MAY_EXIT_SLOWLY -> LARGE_PROCESSES;
             default -> null;
         });
     }

@@ -2,10 +2,12 @@ package io.fci.sim;
 
 import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.state.Life;
+import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupTerms;
 import io.fci.guard.protocol.Steering;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -80,9 +82,43 @@ final class SuspensionOracle {
         if (world.outfit == Outfit.FENCED || host.isExcused()) {
             return;
         }
-        host.kernel.processes().stream().filter(host.kernel::acts).findFirst().ifPresent(process -> {
+        // A copy has no successor, so the request to freeze or kill it is enough (A3).
+        var late = host.kernel.processes().stream().filter(host.kernel::acts).filter(
+                process -> !process.of.group().isChild() || process.isAlive() && !host.kernel.isFreezerSet(process.of));
+        late.findFirst().ifPresent(process -> {
             throw new Violation(host + " runs " + process.of + " for longer than the reaction time after its lease");
         });
+    }
+
+    /// The guard relies on each verification until it thaws the group.
+    void checkVerified(Host host, List<OpenEpoch> groups) {
+        for (var open : groups) {
+            if (open.killed().isPresent() && open.isFreezeVerified()
+                    && host.kernel.processes(KernelCalls.key(open.id())).stream().anyMatch(host.kernel::acts)) {
+                throw new Violation(host + " takes " + open.id() + " for quiet, but it can still act");
+            }
+        }
+    }
+
+    /// The guard feeds its watchdog again before the teardown is over (A6).
+    void harmless(Host host, List<OpenEpoch> groups) {
+        count("slow exits");
+        boolean acts = groups.stream().filter(open -> !open.terms().fenced())
+                .flatMap(open -> host.kernel.processes(KernelCalls.key(open.id())).stream())
+                .anyMatch(host.kernel::acts);
+        if (acts || !host.kernel.addresses().isEmpty()) {
+            throw new Violation(host + " takes its teardown for harmless, but has " + host.kernel.acting());
+        }
+    }
+
+    /// The guard has found that a killed group missed the reaction time, for which a node may reboot.
+    void missedReaction(Host host, List<OpenEpoch> groups) {
+        count("missed reaction times");
+        if (world.outfit != Outfit.WATCHED && host.kernel.processes().stream()
+                .allMatch(process -> host.kernel.isExiting(process) && groups.stream()
+                        .anyMatch(open -> KernelCalls.key(open.id()).equals(process.of) && !open.terms().mustExit()))) {
+            throw new Violation(host + " would fence itself although its groups cannot act");
+        }
     }
 
     /// No process outlasts its group's limit while the launcher works.

@@ -8,13 +8,16 @@ import io.fci.guard.executor.ownership.LeaseGrant;
 import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.executor.ownership.PollingThread;
 import io.fci.guard.executor.suspension.FreezeControl;
+import io.fci.guard.executor.suspension.GroupKiller;
 import io.fci.guard.executor.suspension.GroupStops;
+import io.fci.guard.executor.suspension.TeardownSequence;
 import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.lease.MachineEffect;
 import io.fci.guard.lease.MachineEvent;
 import io.fci.guard.lease.OpenGroup;
 import io.fci.guard.lease.OpenGroups;
+import io.fci.guard.log.Level;
 import io.fci.guard.protocol.GroupStopReason;
 import java.io.IOException;
 import java.util.List;
@@ -34,6 +37,8 @@ final class SuspensionTwin implements OpenGroups, GroupStops.Listener {
     private final HandsTwin hands;
     private final Authority authority;
     private final FreezeControl freezes;
+    private final FencingMechanisms fencing;
+    private final GroupKiller killer;
     private final GroupStops groupStops;
     private final WorkerTwin freezeWorker;
     private final WorkerTwin stopWorker;
@@ -50,21 +55,30 @@ final class SuspensionTwin implements OpenGroups, GroupStops.Listener {
         this.authority = hands.authority;
         this.freezes = new FreezeControl(hands.kernel, authority.epochs(), guard::now, this::mustKill, guard::report,
                 _ -> {});
-        this.groupStops = new GroupStops(authority, hands.steps, hands.stops, hands.cleanup.records, hands.cleanup,
-                new FencingMechanisms(_ -> host.fence(), false, true, !supportsSuspension()),
-                host.profile.reactionNanos(),
-                this, _ -> {});
+        this.fencing = new FencingMechanisms(_ -> host.fence(), !supportsSuspension(), true, !supportsSuspension());
+        this.killer = new GroupKiller(authority.epochs(), hands.stops, Optional.of(hands.kernel), Optional.of(freezes),
+                fencing, _ -> {});
+        this.groupStops = new GroupStops(authority, hands.steps, hands.stops, killer, hands.cleanup.records,
+                hands.cleanup, fencing, host.profile.reactionNanos(), this, entry -> {
+                    if (entry.level() == Level.ERROR) {
+                        world.oracle.suspension.missedReaction(host, authority.epochs().all());
+                    }
+                });
         this.freezeWorker = new WorkerTwin(guard.alive, world.dice, freezes::step);
-        this.stopWorker = new WorkerTwin(guard.alive, world.dice, () -> hands.isAdding() ? RETRY : groupStops.step());
+        this.stopWorker = new WorkerTwin(guard.alive, world.dice, this::stopStep);
         this.addressWorker = new WorkerTwin(guard.alive, world.dice, () -> hands.isAdding() ? RETRY : addressStep());
     }
 
     @Override
     public List<OpenGroup> list() {
         long incarnation = authority.lease().state().incarnation();
-        var obstacle = Optional.of(GroupStopReason.WATCHDOG).filter(_ -> !supportsSuspension());
-        return authority.epochs().all().stream().filter(open -> open.incarnation() >= incarnation)
-                .map(open -> new OpenGroup(open.claim(), open.terms(), obstacle)).toList();
+        return authority.epochs().all().stream().filter(open -> open.incarnation() >= incarnation).map(this::describe)
+                .toList();
+    }
+
+    private OpenGroup describe(OpenEpoch open) {
+        return new OpenGroup(open.claim(), open.terms(),
+                Optional.of(GroupStopReason.WATCHDOG).filter(_ -> !supportsSuspension()));
     }
 
     @Override
@@ -89,6 +103,7 @@ final class SuspensionTwin implements OpenGroups, GroupStops.Listener {
             case MachineEffect.KillGroup(var group, var reason) -> {
                 world.note(host + " kills " + group.group() + "." + group.epoch() + ": " + reason);
                 groupStops.kill(group, reason);
+                freezeWorker.wake();
                 stopWorker.wake();
             }
             case MachineEffect.HandOver(var group) -> {
@@ -107,6 +122,28 @@ final class SuspensionTwin implements OpenGroups, GroupStops.Listener {
                 addressWorker.wake();
             }
         }
+    }
+
+    /// The real worker writes its kills before it waits for the thread that adds an address.
+    private long stopStep() {
+        if (hands.isAdding()) {
+            authority.epochs().all().stream().filter(open -> open.killed().isPresent())
+                    .forEach(open -> hands.kernel.kill(open.id()));
+            return RETRY;
+        }
+        long pause = groupStops.step();
+        world.oracle.suspension.checkVerified(host, authority.epochs().all());
+        return pause;
+    }
+
+    void killAll() {
+        killer.killAll();
+        freezeWorker.wake();
+    }
+
+    TeardownSequence.Parts teardownParts() {
+        return new TeardownSequence.Parts(authority, hands.stops, killer, hands.cleanup.records, hands.cleanup,
+                fencing.reboots());
     }
 
     // ---- addresses
@@ -160,7 +197,7 @@ final class SuspensionTwin implements OpenGroups, GroupStops.Listener {
     // ---- the launcher's files
 
     void opened(OpenEpoch open) {
-        if (supportsSuspension() && open.terms().suspendLimitMillis() > 0) {
+        if (describe(open).isFrozenBeforeKill()) {
             host.run.suspendable.put(KernelCalls.key(open.id()), open.terms());
         } else {
             host.run.suspendable.remove(KernelCalls.key(open.id()));

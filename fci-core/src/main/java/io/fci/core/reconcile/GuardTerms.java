@@ -1,7 +1,10 @@
 package io.fci.core.reconcile;
 
+import io.fci.core.state.FileSystem;
 import io.fci.core.state.Group;
 import io.fci.core.state.MountOrder;
+import io.fci.core.state.OcfAgent;
+import io.fci.core.state.Readiness;
 import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
@@ -9,6 +12,7 @@ import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
 import io.fci.core.state.SuspensionTerms;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -16,11 +20,13 @@ import java.util.stream.Stream;
 /// What the owner's guard must know to suspend or stop a group without asking the daemon.
 ///
 /// @param suspendLimitMillis 0: the group is killed when the lease expires
-/// @param fenced a successor waits for fencing or an operator
+/// @param fenced a successor waits for fencing or an operator, or there is none
 /// @param stopOrder dependants first
 /// @param serviceRecorded the log knows that the group has requested a service from systemd or Docker
-public record GuardTerms(long suspendLimitMillis, boolean fenced, List<Stop> stopOrder, boolean serviceRecorded) {
-    public static final GuardTerms KILL_AT_EXPIRY = new GuardTerms(0, false, List.of(), false);
+/// @param mustExit an exiting process may still write to storage that a successor uses
+public record GuardTerms(long suspendLimitMillis, boolean fenced, List<Stop> stopOrder, boolean serviceRecorded,
+        boolean mustExit) {
+    public static final GuardTerms KILL_AT_EXPIRY = new GuardTerms(0, false, List.of(), false, true);
 
     /// Bounds a stop that systemd times by the unit's own `TimeoutStopSec=`, which may be infinite.
     public static final long MAX_UNIT_STOP_MILLIS = 3_600_000;
@@ -40,13 +46,25 @@ public record GuardTerms(long suspendLimitMillis, boolean fenced, List<Stop> sto
         var suspension = SuspensionTerms.of(state, group, present);
         var specified = group.inEffect();
         var removed = present.stream().filter(spec -> specified.resource(spec.name()).isEmpty()).toList();
-        return new GuardTerms(suspension.limitMillis(), suspension.fenced(),
+        var kinds = Stream.of(group.spec().resources(), group.former().values(), present).flatMap(Collection::stream)
+                .map(ResourceSpec::kind).toList();
+        boolean runsAgent = kinds.stream().anyMatch(GuardTerms::isAgent);
+        // No other node takes over a child. Only its mounts and agents may reach what the other children use.
+        boolean alone = group.name().isChild() && !runsAgent && kinds.stream().noneMatch(FileSystem.class::isInstance);
+        return new GuardTerms(suspension.limitMillis(), suspension.fenced() || alone,
                 Stream.concat(dependantsFirst(removed), dependantsFirst(specified.resources()))
                         .filter(spec -> !(spec.kind() instanceof ResourceKind.NetworkName
                                 || spec.kind() instanceof Replicated))
                         .map(GuardTerms::stop)
                         .limit(MAX_STOPS).toList(),
-                group.hasOutsideService());
+                group.hasOutsideService(),
+                runsAgent || kinds.stream().anyMatch(kind -> kind instanceof FileSystem disk && disk.isWritable()));
+    }
+
+    /// Either may have mounted anything.
+    private static boolean isAgent(ResourceKind kind) {
+        return kind instanceof OcfAgent
+                || kind instanceof ResourceKind.Process process && process.readiness() instanceof Readiness.Completed;
     }
 
     /// Definitions of different times may depend on each other, and then have no order.

@@ -117,6 +117,12 @@ public final class Cgroups {
         return read(cgroup, "cgroup.events").contains("populated 1");
     }
 
+    /// The kernel counts this without the `cpu` controller too.
+    public static long cpuMicros(Path cgroup) throws IOException {
+        return read(cgroup, "cpu.stat").lines().filter(line -> line.startsWith("usage_usec "))
+                .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(' ') + 1))).sum();
+    }
+
     public static boolean isFrozen(Path cgroup) throws IOException {
         return !read(cgroup, "cgroup.events").contains("frozen 0");
     }

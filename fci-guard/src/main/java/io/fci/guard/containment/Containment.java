@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Extends "kill this cgroup" and "is it empty" to what has escaped from it. A `place` is the cgroup of a resource or
 /// an ancestor of such cgroups. Starting and killing take no lock; the queries first process all pending kernel events.
@@ -243,22 +244,27 @@ public final class Containment implements AutoCloseable {
 
     /// Like [#isRunning], but without the services and containers that it has asked a manager for.
     public boolean hasEscapedProcesses(Path place) throws IOException {
-        for (var origin : markers.below(place)) {
-            if (!origin.examined.isDone()) {
-                return true;
-            }
-        }
-        return hasProcesses(place);
+        return hasEscapedProcesses(place, _ -> true);
     }
 
-    private synchronized boolean hasProcesses(Path place) throws IOException {
-        settle();
-        for (var each : adopted.all()) {
-            if (each.origin().cgroup.startsWith(place) && Cgroups.isPopulated(each.cgroup())) {
+    /// @param ofOrigin selects by the cgroup from which a process has escaped
+    public boolean hasEscapedProcesses(Path place, Predicate<Path> ofOrigin) throws IOException {
+        for (var origin : markers.below(place)) {
+            if (!origin.examined.isDone() && ofOrigin.test(origin.cgroup)) {
                 return true;
             }
         }
-        return recapture.anyRemaining(place);
+        return hasProcesses(origin -> origin.startsWith(place) && ofOrigin.test(origin));
+    }
+
+    private synchronized boolean hasProcesses(Predicate<Path> ofOrigin) throws IOException {
+        settle();
+        for (var each : adopted.all()) {
+            if (ofOrigin.test(each.origin().cgroup) && Cgroups.isPopulated(each.cgroup())) {
+                return true;
+            }
+        }
+        return recapture.anyRemaining(ofOrigin);
     }
 
     /// The processes in the cgroups that were adopted for this one. May move processes back into it.

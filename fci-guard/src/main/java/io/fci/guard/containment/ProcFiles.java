@@ -11,10 +11,12 @@ import java.util.Optional;
 /// Reads `/proc`. Any process may exit at any moment; its values are then empty.
 public final class ProcFiles {
     private static final int MAX_BYTES = 65_536;
+    private static final long PF_EXITING = 0x4;
     private static final long PF_FORKNOEXEC = 0x40;
 
     /// @param hasExecuted whether it has called `exec` since it was forked
-    public record Stat(String name, char state, int parent, boolean hasExecuted) {}
+    /// @param exiting whether it has left its last system call, and only releases its resources
+    public record Stat(String name, char state, int parent, boolean hasExecuted, boolean exiting) {}
 
     private ProcFiles() {}
 
@@ -60,8 +62,9 @@ public final class ProcFiles {
             return Optional.empty();
         }
         var fields = stat.substring(end + 2).split(" ", 8);
+        long flags = Long.parseLong(fields[6]);
         return Optional.of(new Stat(stat.substring(stat.indexOf('(') + 1, end), fields[0].charAt(0),
-                Integer.parseInt(fields[1]), (Long.parseLong(fields[6]) & PF_FORKNOEXEC) == 0));
+                Integer.parseInt(fields[1]), (flags & PF_FORKNOEXEC) == 0, (flags & PF_EXITING) != 0));
     }
 
     /// @param kind a name in `/proc/PID/ns`

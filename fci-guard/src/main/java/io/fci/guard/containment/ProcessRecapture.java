@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /// Deals with the marked processes in a foreign cgroup. A scope or container that holds nothing else is adopted, which
@@ -46,10 +47,10 @@ final class ProcessRecapture {
         return remaining.keySet();
     }
 
-    boolean anyRemaining(Path place) {
+    boolean anyRemaining(Predicate<Path> ofOrigin) {
         for (var origins : remaining.values()) {
             for (var origin : origins) {
-                if (origin.cgroup.startsWith(place)) {
+                if (ofOrigin.test(origin.cgroup)) {
                     return true;
                 }
             }

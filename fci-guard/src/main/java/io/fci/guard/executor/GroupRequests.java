@@ -224,6 +224,9 @@ record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pend
             throw new RefusedException(HandsReason.NOT_RUNNING, "nothing of resource '" + resource + "' of "
                     + open.id() + " is left", Map.of("resource", resource));
         }
+        if (open.id().isPinned()) {
+            throw StopSteps.notStopped(open.id(), left.get() + ", and no other node waits for this copy", resource);
+        }
         if (!fencing.reboots()) {
             throw StopSteps.notStopped(open.id(),
                     left.get() + ", and this node is not configured to reboot when a kill fails", resource);

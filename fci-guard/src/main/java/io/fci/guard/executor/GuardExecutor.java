@@ -31,7 +31,9 @@ import io.fci.guard.executor.service.TimeoutExtensions;
 import io.fci.guard.executor.suspension.KillReports;
 import io.fci.guard.executor.suspension.LauncherFiles;
 import io.fci.guard.executor.suspension.Suspension;
+import io.fci.guard.executor.suspension.TeardownSequence;
 import io.fci.guard.host.Authorizer;
+import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.Machine;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.lease.MachineEffect;
@@ -255,7 +257,7 @@ public final class GuardExecutor {
         leaseThread = listener;
     }
 
-    private void report(MachineEvent event) {
+    void report(MachineEvent event) {
         leaseThread.accept(event);
         if (event instanceof MachineEvent.Stopped) {
             queue.wake();
@@ -265,6 +267,11 @@ public final class GuardExecutor {
     /// Does not block.
     public void apply(MachineEffect effect) {
         suspension.apply(effect);
+    }
+
+    /// The incarnation has ended. Does not block; a [TeardownWorker] completes the kill.
+    public void killAll() {
+        suspension.killAll();
     }
 
     public OpenGroups groups() {
@@ -316,6 +323,18 @@ public final class GuardExecutor {
 
     StopSteps stops() {
         return stops;
+    }
+
+    TeardownSequence.Parts teardownParts() {
+        return suspension.teardownParts();
+    }
+
+    void endLeaseFile(GroupEpoch of) {
+        leaseFiles.end(of);
+    }
+
+    Log log() {
+        return log;
     }
 
     int heldRequests() {

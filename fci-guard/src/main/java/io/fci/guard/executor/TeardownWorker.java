@@ -3,7 +3,10 @@ package io.fci.guard.executor;
 import io.fci.guard.executor.ownership.EpochTable;
 import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.ownership.StopSteps;
+import io.fci.guard.executor.suspension.TeardownSequence;
+import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.Machine;
+import io.fci.guard.lease.MachineEvent;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.TeardownStep;
@@ -16,9 +19,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /// Ends everything of an incarnation on its own thread, and verifies that by reading the kernel back. The lease thread has
-/// withdrawn the lease and killed every process before it starts one.
+/// withdrawn the lease and killed or frozen every process before it starts one.
 public final class TeardownWorker {
-    /// @param lostNanos when the lease of `incarnation` ended; @param boundNanos how long this may take
+    /// @param lostNanos when the lease of `incarnation` ended; @param boundNanos the reaction time
     public record Loss(long incarnation, LeaseLossReason reason, String why, long lostNanos, long boundNanos) {}
 
     public record Report(long incarnation, LeaseLossReason reason, String why, List<TeardownStep> steps) {
@@ -38,7 +41,7 @@ public final class TeardownWorker {
     /// No incarnation is adopted before the last one's teardown ended, so one place would do.
     private final BlockingQueue<Loss> losses = new ArrayBlockingQueue<>(4);
 
-    /// `done` is told of a verified end; `failed` of one that was not verified within its bound, and does not return.
+    /// `done` is told of a verified end; `failed` fences the node, and does not return.
     public TeardownWorker(Machine machine, GuardExecutor executor, Consumer<Report> done, Consumer<String> failed) {
         this.machine = machine;
         this.executor = executor;
@@ -61,37 +64,83 @@ public final class TeardownWorker {
                 failed.accept("the teardown's thread was interrupted");
                 return;
             }
-            var steps = new ArrayList<TeardownStep>();
-            long begun = BootClock.now();
-            steps.add(step("noticed", loss.lostNanos(), begun));
-            long deadline = begun + loss.boundNanos();
-            var result = tearDown(executor.stops(), deadline, steps);
-            if (result.isStopped() && executor.owesStopActions()) {
+            new Attempt(loss).run();
+        }
+    }
+
+    private final class Attempt implements TeardownSequence.Listener {
+        private final Loss loss;
+        private final List<TeardownStep> steps = new ArrayList<>();
+        private final Stopwatch stopwatch = new Stopwatch(steps);
+        private boolean fenced;
+
+        Attempt(Loss loss) {
+            this.loss = loss;
+        }
+
+        void run() {
+            steps.add(step("noticed", loss.lostNanos(), BootClock.now()));
+            var teardown = new TeardownSequence(executor.teardownParts(), loss.boundNanos(), this);
+            for (long pause = teardown.step(); pause != TeardownSequence.DONE; pause = teardown.step()) {
+                if (fenced) {
+                    return;
+                }
+                LockSupport.parkNanos(pause);
+            }
+            if (executor.owesStopActions()) {
                 long from = BootClock.now();
-                result = executor.runStopActions();
+                if (executor.runStopActions() instanceof StopResult.NotStopped(var reason)) {
+                    fence("was not torn down: " + reason);
+                    return;
+                }
                 steps.add(step("undone", from, BootClock.now()));
             }
-            switch (result) {
-                case StopResult.Stopped _ -> {
-                    executor.forgetEpochs();
-                    machine.gate().forgetAddresses();
-                    done.accept(new Report(loss.incarnation(), loss.reason(), loss.why(), List.copyOf(steps)));
-                }
-                case StopResult.NotStopped(var reason) -> failed.accept("incarnation " + loss.incarnation() + " ("
-                        + loss.why() + ") was not torn down within " + loss.boundNanos() / 1_000_000 + " ms: "
-                        + reason);
-            }
+            executor.forgetEpochs();
+            machine.gate().forgetAddresses();
+            done.accept(new Report(loss.incarnation(), loss.reason(), loss.why(), List.copyOf(steps)));
+        }
+
+        @Override
+        public void stepFinished(String name) {
+            stopwatch.finished(name);
+        }
+
+        @Override
+        public void harmless(boolean harmless) {
+            executor.report(new MachineEvent.TeardownHarmless(harmless));
+        }
+
+        @Override
+        public void ownershipEnded(GroupEpoch of) {
+            executor.endLeaseFile(of);
+        }
+
+        @Override
+        public void blocked(String reason) {
+            executor.log().warn("A killed task has not exited, so this node cannot rejoin yet", "reason", reason);
+            executor.report(new MachineEvent.TeardownBlocked(reason));
+        }
+
+        @Override
+        public void overdue(String problem) {
+            executor.log().error("SAFETY MARGIN EXCEEDED, and a self-fence would not help", "reason", about(problem));
+        }
+
+        @Override
+        public void fence(String problem) {
+            fenced = true;
+            failed.accept(about(problem));
+        }
+
+        private String about(String problem) {
+            return "incarnation " + loss.incarnation() + " (" + loss.why() + ") " + problem;
         }
     }
 
     /// Stops and verifies everything, until `deadline` at the latest. A guard does this first of all, for what an
     /// earlier one left behind.
     public static StopResult tearDown(Machine machine, long deadline, List<TeardownStep> steps) {
-        return tearDown(new StopSteps(machine.processes(), machine.freezers(), machine.addresses(), new EpochTable()),
-                deadline, steps);
-    }
-
-    private static StopResult tearDown(StopSteps stops, long deadline, List<TeardownStep> steps) {
+        var stops = new StopSteps(machine.processes(), machine.freezers(), machine.addresses(), new EpochTable());
         var stopwatch = new Stopwatch(steps);
         long begun = BootClock.now();
         while (true) {

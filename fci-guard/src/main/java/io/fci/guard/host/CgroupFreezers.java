@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// Freezes groups through `cgroup.freeze`. It never asks systemd to, because FreezeUnit can leave a unit unstoppable.
 final class CgroupFreezers implements Freezers {
@@ -154,6 +155,56 @@ final class CgroupFreezers implements Freezers {
             }
         }
         return false;
+    }
+
+    @Override
+    public boolean isEmptyExcept(Set<GroupEpoch> groups) throws IOException {
+        var cgroups = groups.stream().map(this::cgroup).collect(Collectors.toSet());
+        // First, because it may move a process back.
+        if (containment.hasEscapedProcesses(root, origin -> origin.equals(root)
+                || !cgroups.contains(root.resolve(origin.getName(root.getNameCount()))))) {
+            return false;
+        }
+        return isEmptyExcept(root, cgroups) && (units.isEmpty() || isEmptyExcept(units.get().parent(),
+                cgroups.stream().map(units.get()::of).collect(Collectors.toSet())));
+    }
+
+    private static boolean isEmptyExcept(Path parent, Set<Path> children) throws IOException {
+        for (var child : Cgroups.children(parent)) {
+            if (!children.contains(child) && Cgroups.isPopulated(child)) {
+                return false;
+            }
+        }
+        return Cgroups.threads(parent).isEmpty();
+    }
+
+    @Override
+    public boolean isQuiet(GroupEpoch of) throws IOException {
+        return new ThreadScan(trees(of)).allExit() && !containment.hasEscapedProcesses(cgroup(of));
+    }
+
+    @Override
+    public long recaptures(GroupEpoch of) {
+        return containment.recaptures(cgroup(of));
+    }
+
+    @Override
+    public long cpuMicros(GroupEpoch of) throws IOException {
+        long micros = 0;
+        for (var tree : existingTrees(of)) {
+            micros += Cgroups.cpuMicros(tree);
+        }
+        return micros;
+    }
+
+    @Override
+    public Optional<String> describeTask(GroupEpoch of) throws IOException {
+        return new ThreadScan(existingTrees(of)).describeOne();
+    }
+
+    @Override
+    public boolean isFreeOfIoUring(GroupEpoch of) throws IOException {
+        return ioUring.hasNoRequests() || !usesIoUring(of) && new ThreadScan(existingTrees(of)).noneExits();
     }
 
     @Override

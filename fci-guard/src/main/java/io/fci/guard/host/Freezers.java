@@ -1,6 +1,8 @@
 package io.fci.guard.host;
 
 import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// The guard's freezers: the cgroup of each group and the slice of its units. The launcher's freezers are one level
@@ -31,7 +33,24 @@ public interface Freezers {
     /// Whether neither the group's cgroup nor its slice has a process, and none has escaped.
     boolean isEmpty(GroupEpoch of) throws IOException;
 
+    /// Whether all processes of the node's groups belong to these.
+    boolean isEmptyExcept(Set<GroupEpoch> groups) throws IOException;
+
+    /// Whether every thread of the killed group is gone or exiting, and none has escaped.
+    boolean isQuiet(GroupEpoch of) throws IOException;
+
+    /// Grows when an escaped process has been moved back into the group. Does not block.
+    long recaptures(GroupEpoch of);
+
+    long cpuMicros(GroupEpoch of) throws IOException;
+
+    /// One clause about a thread of the group; empty if there is none.
+    Optional<String> describeTask(GroupEpoch of) throws IOException;
+
     boolean usesIoUring(GroupEpoch of) throws IOException;
+
+    /// The opposite of [#usesIoUring] for a group whose freeze is only requested. An exiting process hides its rings.
+    boolean isFreeOfIoUring(GroupEpoch of) throws IOException;
 
     /// Whether the group has processes beneath a cgroup that FCI does not control alone. Does not block.
     boolean hasForeignCgroup(GroupEpoch of);

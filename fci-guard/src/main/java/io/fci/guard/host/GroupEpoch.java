@@ -9,6 +9,11 @@ public record GroupEpoch(String group, long epoch) {
         return group + "." + epoch;
     }
 
+    /// Whether it is the copy of a group on this node, such as `db@n1`, which no other node can take over.
+    public boolean isPinned() {
+        return group.contains("@");
+    }
+
     /// Empty if no group has a directory of that name.
     static Optional<GroupEpoch> ofDirectory(String name) {
         int dot = name.lastIndexOf('.');

@@ -53,6 +53,8 @@ public final class LeaseKeeper {
     /// The version of the voters that was reported to the present daemon for this incarnation.
     private OptionalLong reportedVersion = OptionalLong.empty();
     private boolean tearingDown;
+    /// The watchdog may be fed although the teardown continues (A6).
+    private boolean teardownHarmless;
     /// The guard is going to exit, and adopts no further incarnation.
     private boolean exiting;
     /// [Effect.Plain#STOPPED] is owed.
@@ -94,6 +96,10 @@ public final class LeaseKeeper {
 
     public AcceptorClocks clocks() {
         return lease.clocks();
+    }
+
+    public boolean quorumAnswers(long now) {
+        return holder().state() == LeaseState.HELD || answering.majority(now);
     }
 
     /// Notes a reading of the clock. A gap between two readings is a stall, in which no datagram was received.
@@ -145,6 +151,7 @@ public final class LeaseKeeper {
         answering.begin(lastRun, lostNanos, holder());
         daemonWatch.clear();
         tearingDown = true;
+        teardownHarmless = false;
     }
 
     // ---- periodic work
@@ -163,7 +170,7 @@ public final class LeaseKeeper {
             daemon.sendHeartbeat();
         }
         // An empty node needs no lease to stay as it is. A suspended one is not empty.
-        if (!holder().state().hasGroups() && !tearingDown) {
+        if (!holder().state().hasGroups() && (!tearingDown || teardownHarmless)) {
             effects.add(new Effect.PetUntil(now + profile.renewNanos()));
         }
         return effects;
@@ -498,6 +505,10 @@ public final class LeaseKeeper {
         states.on(now, event);
         if (event instanceof MachineEvent.Stopped(var group, var reason)) {
             daemonWatch.stopped(group, reason).ifPresent(released -> sendAll(now, released));
+        } else if (event instanceof MachineEvent.TeardownHarmless(var harmless)) {
+            teardownHarmless = harmless;
+        } else if (event instanceof MachineEvent.TeardownBlocked(var reason)) {
+            daemon.report(new ToDaemon.TeardownBlocked(reason));
         }
         return effects;
     }

@@ -335,6 +335,8 @@ final class LeaseStateMachine {
                 daemon.report(new ToDaemon.GroupStopped(group, reason));
             }
             case MachineEvent.NodeFreezer(var frozen) -> watchLauncher(now, frozen);
+            case MachineEvent.TeardownHarmless _,MachineEvent.TeardownBlocked _ -> {
+            }
         }
     }
 

@@ -19,6 +19,11 @@ public sealed interface MachineEvent {
     /// Nothing of the group is left, its stop actions have succeeded, and its epoch is closed.
     record Stopped(Claim group, GroupStopReason reason) implements MachineEvent {}
 
+    /// Whether the ended incarnation's tasks cannot act and no stop action is owed, so that a reset would not help.
+    record TeardownHarmless(boolean harmless) implements MachineEvent {}
+
+    record TeardownBlocked(String reason) implements MachineEvent {}
+
     /// The state of the launcher's freezer. Reported about twice a second while it is frozen, and once when it thaws.
     record NodeFreezer(boolean frozen) implements MachineEvent {}
 }

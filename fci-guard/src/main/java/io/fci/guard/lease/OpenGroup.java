@@ -14,4 +14,9 @@ public record OpenGroup(Claim claim, GroupTerms terms, Optional<GroupStopReason>
     public Optional<GroupStopReason> killAtExpiry() {
         return terms.suspendLimitMillis() == 0 ? Optional.of(GroupStopReason.NOT_SUSPENDABLE) : obstacle;
     }
+
+    /// Whether the launcher leaves it frozen at first. With a limit of 0, that is only for the guard's scan (A3).
+    public boolean isFrozenBeforeKill() {
+        return obstacle.isEmpty() && (terms.suspendLimitMillis() > 0 || terms.needsOnlyQuiet());
+    }
 }

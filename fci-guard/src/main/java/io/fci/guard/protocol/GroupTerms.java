@@ -5,11 +5,13 @@ import java.util.List;
 /// How the guard treats a group when it cannot ask the daemon.
 ///
 /// @param suspendLimitMillis how long the group may stay suspended; 0: it is killed when the lease expires
-/// @param fenced a successor waits for fencing or an operator, so requesting the freeze is enough
+/// @param fenced a successor waits for fencing or an operator, or there is none, so requesting the freeze is enough
 /// @param stopOrder the steps of a graceful stop, dependants first
 /// @param serviceRecorded the Raft log knows that the group has requested a service from systemd or Docker
-public record GroupTerms(long suspendLimitMillis, boolean fenced, List<StopStep> stopOrder, boolean serviceRecorded) {
-    public static final GroupTerms KILL_AT_EXPIRY = new GroupTerms(0, false, List.of());
+/// @param mustExit an exiting process may still write to storage that a successor uses
+public record GroupTerms(long suspendLimitMillis, boolean fenced, List<StopStep> stopOrder, boolean serviceRecorded,
+        boolean mustExit) {
+    public static final GroupTerms KILL_AT_EXPIRY = new GroupTerms(0, false, List.of(), false, true);
 
     /// @param signal for the resource's main process; 0: none
     /// @param timeoutMillis until the resource is killed
@@ -30,17 +32,22 @@ public record GroupTerms(long suspendLimitMillis, boolean fenced, List<StopStep>
     }
 
     public GroupTerms(long suspendLimitMillis, boolean fenced, List<StopStep> stopOrder) {
-        this(suspendLimitMillis, fenced, stopOrder, false);
+        this(suspendLimitMillis, fenced, stopOrder, false, false);
+    }
+
+    /// Whether a successor waits only for the lease, and is safe once every thread is frozen or exiting.
+    public boolean needsOnlyQuiet() {
+        return !fenced && !mustExit;
     }
 
     Packer write(Packer out) {
         return out.i64(suspendLimitMillis).flag(fenced).list(stopOrder,
                 (p, step) -> p.text(step.resource()).i32(step.signal()).i32(step.timeoutMillis()))
-                .flag(serviceRecorded);
+                .flag(serviceRecorded).flag(mustExit);
     }
 
     static GroupTerms read(Unpacker in) throws WireException {
         return new GroupTerms(in.i64(), in.flag(), in.list(each -> new StopStep(each.text(), each.i32(), each.i32())),
-                in.flag());
+                in.flag(), in.flag());
     }
 }

@@ -75,6 +75,9 @@ public sealed interface ToDaemon {
         }
     }
 
+    /// A task of the ended incarnation has not exited, so the node cannot rejoin until [TornDown].
+    record TeardownBlocked(String reason) implements ToDaemon {}
+
     /// Evidence about other nodes' leases, repeated by its source; a newer one of the same kind replaces an older.
     sealed interface Evidence extends ToDaemon {}
 

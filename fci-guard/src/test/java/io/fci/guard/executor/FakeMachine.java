@@ -24,6 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// A machine in memory that records every call. Programs really start, but join no cgroup.
@@ -37,6 +38,10 @@ final class FakeMachine implements Machine {
     final Set<GroupEpoch> frozen = ConcurrentHashMap.newKeySet();
     /// Groups with a task that neither freezes nor dies.
     final Set<GroupEpoch> hung = ConcurrentHashMap.newKeySet();
+    /// Of those, the groups whose tasks have left their last system call.
+    final Set<GroupEpoch> exiting = ConcurrentHashMap.newKeySet();
+    final AtomicLong recaptures = new AtomicLong();
+    final AtomicLong cpuMicros = new AtomicLong();
     final Set<GroupEpoch> withIoUring = ConcurrentHashMap.newKeySet();
     final Set<GroupEpoch> foreign = ConcurrentHashMap.newKeySet();
     final Set<GroupEpoch> withOutsideService = ConcurrentHashMap.newKeySet();
@@ -143,6 +148,12 @@ final class FakeMachine implements Machine {
             case "thaw" -> frozen.remove(args[0]);
             case "isFrozen" -> frozen.contains(args[0]) && !hung.contains(args[0]);
             case "isEmpty" -> !hung.contains(args[0]);
+            case "isEmptyExcept" -> ((Set<GroupEpoch>) args[0]).containsAll(hung);
+            case "isQuiet" -> !hung.contains(args[0]) || exiting.contains(args[0]);
+            case "recaptures" -> recaptures.get();
+            case "cpuMicros" -> cpuMicros.get();
+            case "describeTask" -> Optional.of("task 7 (db) is in state D");
+            case "isFreeOfIoUring" -> !withIoUring.contains(args[0]);
             case "usesIoUring" -> withIoUring.contains(args[0]);
             case "hasForeignCgroup" -> foreign.contains(args[0]);
             case "hasOutsideService" -> withOutsideService.contains(args[0]);
@@ -160,7 +171,7 @@ final class FakeMachine implements Machine {
     void reset() {
         afterCall = _ -> {};
         nodeFrozen = false;
-        List.of(calls, frozen, hung, withIoUring, foreign, withOutsideService, withUntrackedWork, failing)
+        List.of(calls, frozen, hung, exiting, withIoUring, foreign, withOutsideService, withUntrackedWork, failing)
                 .forEach(Collection::clear);
     }
 

@@ -15,6 +15,7 @@ import io.fci.guard.lease.MachineEffect;
 import io.fci.guard.lease.MachineEvent;
 import io.fci.guard.lease.OpenGroup;
 import io.fci.guard.linux.SteeredClock;
+import io.fci.guard.log.Level;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.GroupTerms;
@@ -107,6 +108,12 @@ class SuspensionTest {
         machine.hasFreezers = freezers;
         guard = new ExecutorFixture(machine, Files.createTempDirectory(run, "guard"), reboots, launcher, watchdog);
         openOrders();
+    }
+
+    /// Only a reboot can end what a kill has not, so no other node fences itself for that.
+    private void startRebootingNode() throws Exception {
+        start(true, true, true, false);
+        addOtherGroupAndAddresses();
     }
 
     @AfterEach
@@ -475,6 +482,8 @@ class SuspensionTest {
         guard.succeed(new HandsRequest.Open(orders, FENCED));
         assertThat(file).hasContent("201 fenced");
         assertThat(guard.executor.groups().list()).contains(new OpenGroup(orders, FENCED, Optional.empty()));
+        guard.succeed(new HandsRequest.Open(orders, new GroupTerms(0, false, List.of())));
+        assertThat(file).hasContent("0 lease");
         guard.succeed(new HandsRequest.Open(orders));
         assertThat(file).doesNotExist();
         guard.succeed(new HandsRequest.Kill(other, "ip"));
@@ -536,6 +545,7 @@ class SuspensionTest {
 
     @Test
     void aKillThatIsNotVerifiedFencesTheNodeOnlyOnceTheLeaseHasExpired() throws Exception {
+        startRebootingNode();
         var deadline = guard.mapLeaseFile(orders);
         // A verification from before the last thaw proves nothing.
         suspend();
@@ -556,6 +566,7 @@ class SuspensionTest {
 
     @Test
     void aGroupThatWasVerifiedFrozenMayExitSlowly() throws Exception {
+        startRebootingNode();
         suspend();
         until("it is verified", () -> guard.isVerified(orders));
         machine.hung.add(ordersId);
@@ -565,7 +576,85 @@ class SuspensionTest {
     }
 
     @Test
+    void aGroupWhoseThreadsAreExitingRebootsItsNodeOnlyWhenTheyStallUnderAQuorum() throws Exception {
+        startRebootingNode();
+        guard.expire();
+        machine.hung.add(ordersId);
+        machine.exiting.add(ordersId);
+        kill(orders);
+        until("it is quiet", () -> machine.count("freezers.isQuiet") > 0);
+        assertThat(machine.calls).containsSubsequence("freezers.freeze", "freezers.isFreeOfIoUring");
+        long end = guard.lease.now() + 40 * SECOND;
+        skipUntil(SECOND / 2, () -> guard.lease.now() >= end);
+        assertThat(guard.fenced).isNotDone();
+        guard.lease.quorumAnswers(true);
+        skipUntil(SECOND / 2, guard.fenced::isDone);
+        assertThat(guard.lease.now() - end).isGreaterThanOrEqualTo(29 * SECOND);
+        assertThat(guard.fenced.join()).isEqualTo(ordersId + " is not stopped: task 7 (db) is in state D");
+    }
+
+    @Test
+    void aNodeThatCannotRebootReportsAKillThatIsNotVerifiedAndKeepsItsOtherGroups() throws Exception {
+        guard.expire();
+        machine.hung.add(ordersId);
+        kill(orders);
+        skipUntil(SECOND / 2, this::isBlocked);
+        assertThat(guard.logged).anyMatch(entry -> entry.level() == Level.ERROR);
+        assertThat(guard.fenced).isNotDone();
+        assertThat(isStopped(orders)).isFalse();
+    }
+
+    @Test
+    void aRecaptureVoidsAVerifiedFreeze() throws Exception {
+        startRebootingNode();
+        suspend();
+        until("it is verified", () -> guard.isVerified(orders));
+        machine.recaptures.incrementAndGet();
+        machine.hung.add(ordersId);
+        kill(orders);
+        skipUntil(guard.fenced::isDone);
+        assertThat(guard.fenced.join()).startsWith(ordersId + " was not stopped within");
+    }
+
+    @Test
+    void theStopActionOfAHungGroupRunsAnywayAndAgainAfterItsExit() throws Exception {
+        var runs = run.resolve("runs");
+        mount(orders, "disk", "echo >> " + runs);
+        machine.hung.add(ordersId);
+        kill(orders);
+        skipUntil(SECOND / 2, () -> Files.exists(runs));
+        assertThat(isStopped(orders)).isFalse();
+        machine.hung.clear();
+        skipUntil(() -> isStopped(orders));
+        assertThat(Files.readAllLines(runs)).hasSize(2);
+    }
+
+    @Test
+    void aCopyThatDoesNotStopNeverRebootsItsNode() throws Exception {
+        startRebootingNode();
+        var copy = new Claim(incarnation, "db@a", orders.epoch());
+        guard.succeed(new HandsRequest.Open(copy, FENCED));
+        guard.lease.quorumAnswers(true);
+        machine.hung.add(OpenEpoch.id(copy));
+        assertThat(refusal(guard.send(new HandsRequest.Fence(copy, "pg")).join())).isEqualTo(HandsReason.NOT_STOPPED);
+        kill(copy);
+        long end = guard.lease.now() + 60 * SECOND;
+        skipUntil(SECOND / 2, () -> guard.lease.now() >= end);
+        assertThat(guard.fenced).isNotDone();
+    }
+
+    @Test
+    void aKillThatCannotBeWrittenFencesEveryNode() throws Exception {
+        guard.expire();
+        machine.failing.add("freezers.kill");
+        kill(orders);
+        skipUntil(guard.fenced::isDone);
+        assertThat(guard.fenced.join()).endsWith("freezers.kill failed");
+    }
+
+    @Test
     void aVerifiedFreezeDoesNotExcuseAGroupThatAnotherProgramCanThaw() throws Exception {
+        startRebootingNode();
         suspend();
         until("it is verified", () -> guard.isVerified(orders));
         machine.hung.add(ordersId);
@@ -576,6 +665,7 @@ class SuspensionTest {
 
     @Test
     void aPauseBetweenTwoAttemptsDoesNotFenceTheNode() throws Exception {
+        startRebootingNode();
         guard.expire();
         machine.hung.add(ordersId);
         var attempts = new AtomicInteger();
@@ -644,8 +734,12 @@ class SuspensionTest {
 
     /// The order for an unknown group wakes the worker.
     private void skipUntil(BooleanSupplier holds) throws Exception {
+        skipUntil(SECOND / 50, holds);
+    }
+
+    private void skipUntil(long stepNanos, BooleanSupplier holds) throws Exception {
         until("enough time has passed", () -> {
-            guard.skip(SECOND / 50);
+            guard.skip(stepNanos);
             guard.executor.apply(new MachineEffect.HandOver(new Claim(incarnation, "unknown", 1)));
             return holds.getAsBoolean();
         });

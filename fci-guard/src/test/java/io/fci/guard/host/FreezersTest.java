@@ -286,6 +286,41 @@ class FreezersTest {
         freeze(ORDERS);
     }
 
+    /// The pipe's mutex holds one task in its `write`, and the other in its exit, where it closes the pipe.
+    @Test
+    void aKilledTaskIsQuietOnlyWhenItHasLeftItsSystemCall() throws Exception {
+        var holder = start(List.of("/usr/bin/python3", "-c", PIPE_HOLDER));
+        try {
+            var script = "exec 3> /proc/" + holder.pid() + "/fd/9; echo; read line; echo >&3; read line";
+            var writer = start(joining(ORDERS_UNIT + "/nested", script));
+            var idle = resource(OTHER, script);
+            send(holder);
+            Deadline.until("the pipe is locked", TIMEOUT_MILLIS,
+                    () -> holder.inputReader().ready() && state(holder) == 'S');
+            send(writer);
+            Deadline.until("the write waits", TIMEOUT_MILLIS, () -> state(writer) == 'D');
+            assertThat(freezers.isQuiet(OTHER)).isFalse();
+            assertThat(freezers.isFreeOfIoUring(OTHER)).isTrue();
+
+            freezers.kill(ORDERS);
+            freezers.kill(OTHER);
+
+            Deadline.until("the idle task exits", TIMEOUT_MILLIS, () -> freezers.isQuiet(OTHER) && state(idle) == 'D');
+            assertThat(freezers.isEmpty(OTHER)).isFalse();
+            assertThat(freezers.isFreeOfIoUring(OTHER)).as("its rings are hidden now").isFalse();
+            assertThat(freezers.cpuMicros(OTHER)).isPositive();
+            assertThat(freezers.isQuiet(ORDERS)).isFalse();
+            assertThat(freezers.describeTask(ORDERS).orElseThrow())
+                    .startsWith("task " + writer.pid() + " (sh) is in state D");
+            assertThat(freezers.isEmptyExcept(Set.of(ORDERS, OTHER))).isTrue();
+            assertThat(freezers.isEmptyExcept(Set.of(ORDERS))).isFalse();
+            assertThat(freezers.isEmptyExcept(Set.of(OTHER))).isFalse();
+        } finally {
+            holder.destroyForcibly();
+        }
+        Deadline.until("both have exited", TIMEOUT_MILLIS, () -> freezers.isEmptyExcept(Set.of()));
+    }
+
     @Test
     void aParentThatWaitsForItsVforkChildIsFrozen() throws Exception {
         var parent = start(processes.joining(ORDERS, "db", spawner()));

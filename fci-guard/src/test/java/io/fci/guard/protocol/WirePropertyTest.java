@@ -265,6 +265,7 @@ class WirePropertyTest {
                         .as(ToDaemon.SuspensionObstacle::new),
                 Combinators.combine(claims(), Arbitraries.of(GroupStopReason.class), texts().optional())
                         .as(ToDaemon.GroupStopping::new),
+                names().map(ToDaemon.TeardownBlocked::new),
                 Combinators.combine(names(), counts()).as(ToDaemon.RefusedBy::new),
                 Combinators.combine(names(), counts(), reasons(), texts()).as(ToDaemon.Unattended::new),
                 Combinators.combine(names(), claims(), Arbitraries.of(GroupStopReason.class))
@@ -304,9 +305,10 @@ class WirePropertyTest {
     }
 
     private Arbitrary<GroupTerms> groupTerms() {
+        var flags = Arbitraries.of(true, false);
         var steps = Combinators.combine(names(), Arbitraries.integers().between(0, 64), ports())
                 .as(GroupTerms.StopStep::new);
-        return Combinators.combine(ages(), Arbitraries.of(true, false), steps.list().ofMaxSize(3)).as(GroupTerms::new);
+        return Combinators.combine(ages(), flags, steps.list().ofMaxSize(3), flags, flags).as(GroupTerms::new);
     }
 
     private Arbitrary<Claim> claims() {

@@ -593,6 +593,9 @@ public final class GuardLink implements Hands, AutoCloseable {
             case ToDaemon.Health m -> events.health(m.health());
             case ToDaemon.Reply m -> Optional.ofNullable(pending.remove(m.id()))
                     .ifPresent(answer -> answer.complete(m.answer()));
+            case ToDaemon.TeardownBlocked _ -> {
+                // Only the status depends on it.
+            }
             case ToDaemon.Suspended _,ToDaemon.Resumed _,ToDaemon.GroupStopped _,ToDaemon.GroupStopping _,ToDaemon.SuspensionObstacle _,ToDaemon.RefusedBy _,ToDaemon.Unattended _,ToDaemon.Released _,ToDaemon.Alive _ -> {
                 // These have no method of their own.
             }

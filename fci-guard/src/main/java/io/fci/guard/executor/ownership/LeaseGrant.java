@@ -28,6 +28,7 @@ public final class LeaseGrant {
     private final DeadlineDemand deadlineDemand = new DeadlineDemand();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile State state = new State(0, Long.MIN_VALUE, false, 0, Long.MAX_VALUE, 0);
+    private volatile boolean quorumAnswers;
     /// Pauses before this time are already in [State#pausedNanos].
     private long accountedNanos = Long.MIN_VALUE;
 
@@ -49,6 +50,15 @@ public final class LeaseGrant {
         publish(same && old.suspended()
                 ? new State(incarnation, deadlineNanos, true, term, old.pauseAtNanos(), old.pausedNanos())
                 : running(incarnation, deadlineNanos, term, now));
+    }
+
+    /// Whether a quorum of guards replies, with or without a lease.
+    public boolean quorumAnswers() {
+        return quorumAnswers;
+    }
+
+    public void quorumAnswers(boolean answers) {
+        quorumAnswers = answers;
     }
 
     public void suspend(long sinceNanos) {

@@ -36,6 +36,8 @@ public final class OpenEpoch {
         }
     }
 
+    private record Scan(long freezerWrites, long recaptures) {}
+
     private final Claim claim;
     private final GroupEpoch id;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
@@ -49,6 +51,7 @@ public final class OpenEpoch {
     /// Increases with each freeze and thaw, so that a verification that was overtaken by either counts for nothing.
     private final AtomicLong freezerWrites = new AtomicLong();
     private volatile long verifiedAfterWrites = -1;
+    private volatile Optional<Scan> scan = Optional.empty();
     private volatile boolean handingOver;
     private volatile GroupTerms terms;
 
@@ -164,6 +167,16 @@ public final class OpenEpoch {
     /// Whether the group was verified to be safely frozen, and has not been thawed since.
     public boolean isFreezeVerified() {
         return verifiedAfterWrites == freezerWrites.get();
+    }
+
+    /// No io_uring was found after the freeze request. Both counts were read before the scan.
+    public void markScanned(long writes, long recaptures) {
+        scan = Optional.of(new Scan(writes, recaptures));
+    }
+
+    /// Whether the group has neither been thawed nor regained a process since [#markScanned].
+    public boolean isScanned(long recaptures) {
+        return scan.equals(Optional.of(new Scan(freezerWrites.get(), recaptures)));
     }
 
     /// No request of a daemon is authorised for the epoch from now on.

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 /// The steps that only kill, remove or verify. They cannot create a second owner, so they need no authorization. None
 /// waits: the caller repeats a step until its result is [StopResult.Stopped]. The simulator runs them too.
 public final class StopSteps {
+    public static final StopResult PROCESSES_LEFT = new NotStopped("processes are still running");
     private static final int KILL = 9;
-    private static final StopResult PROCESSES_LEFT = new NotStopped("processes are still running");
 
     private final Places places;
     private final Optional<Freezers> freezers;
@@ -186,7 +186,7 @@ public final class StopSteps {
         try {
             killGroup(open.id());
             killMains(open);
-            if (!open.mains().isEmpty() || !isEmpty(open.id())) {
+            if (!hasExited(open)) {
                 return PROCESSES_LEFT;
             }
             removeCgroups(open.id());
@@ -194,6 +194,10 @@ public final class StopSteps {
         } catch (IOException e) {
             return StopResult.unknown(e);
         }
+    }
+
+    public boolean hasExited(OpenEpoch open) throws IOException {
+        return open.mains().isEmpty() && isEmpty(open.id());
     }
 
     private static void killMains(OpenEpoch open) throws IOException {
@@ -258,6 +262,11 @@ public final class StopSteps {
     private StopResult verifyNoAddress() throws IOException {
         var marked = addresses.marked();
         return marked.isEmpty() ? StopResult.stopped() : stillPresent(marked.getFirst());
+    }
+
+    /// Waits for nothing and throws nothing, so the lease thread calls it.
+    public void killAll() {
+        places.killAll();
     }
 
     public boolean hasMainProcess() {

@@ -38,6 +38,8 @@ public final class FreezeControl {
     private final Log log;
     private final Set<Claim> frozen = ConcurrentHashMap.newKeySet();
     private final Queue<MachineEffect.VerifyFreeze> orders = new ConcurrentLinkedQueue<>();
+    private final Queue<OpenEpoch> scans = new ConcurrentLinkedQueue<>();
+    private final Set<Claim> pendingScans = ConcurrentHashMap.newKeySet();
 
     // Of the worker alone.
     /// Each with the time at which its verification began.
@@ -100,6 +102,35 @@ public final class FreezeControl {
         orders.add(order);
     }
 
+    /// Looks once for io_uring in a group that is being killed. The freeze request keeps it from submitting more.
+    void freezeAndScan(OpenEpoch open) {
+        if (!frozen.contains(open.claim())) {
+            freeze(open.claim());
+        }
+        if (frozen.contains(open.claim()) && pendingScans.add(open.claim())) {
+            scans.add(open);
+        }
+    }
+
+    boolean isScanPending(OpenEpoch open) {
+        return pendingScans.contains(open.claim());
+    }
+
+    private void scan(OpenEpoch open) {
+        long writes = open.freezerWrites();
+        long recaptures = freezers.recaptures(open.id());
+        try {
+            if (!open.isScanned(recaptures) && freezers.isFreeOfIoUring(open.id())) {
+                // An earlier verification does not cover a process that has been recaptured since.
+                open.markFreezeVerified(-1);
+                open.markScanned(writes, recaptures);
+            }
+        } catch (IOException e) {
+            warn(open, e);
+        }
+        pendingScans.remove(open.claim());
+    }
+
     /// @return the nanoseconds until the next step
     public long step() {
         for (var order = orders.poll(); order != null; order = orders.poll()) {
@@ -112,6 +143,10 @@ public final class FreezeControl {
             order.groups().forEach(group -> unverified.putIfAbsent(group, now));
         }
         verifyAll();
+        // After the verifications, whose groups can still be saved.
+        for (var open = scans.poll(); open != null; open = scans.poll()) {
+            scan(open);
+        }
         long now = clock.getAsLong();
         if (frozen.isEmpty()) {
             nextSweep = Long.MIN_VALUE;
@@ -157,6 +192,7 @@ public final class FreezeControl {
     /// io_uring is checked after the freeze, because until then a process can still submit requests.
     private boolean isVerified(OpenEpoch open) {
         long writes = open.freezerWrites();
+        long recaptures = freezers.recaptures(open.id());
         try {
             // First, because it processes the kernel's pending events.
             boolean isFrozen = freezers.isFrozen(open.id());
@@ -166,11 +202,15 @@ public final class FreezeControl {
             if (!isFrozen) {
                 return false;
             }
-            if (!open.terms().fenced() && freezers.usesIoUring(open.id())) {
-                return unsafe(open, GroupStopReason.IO_URING);
+            boolean unfenced = !open.terms().fenced();
+            if (unfenced && !freezers.isFreeOfIoUring(open.id())) {
+                return freezers.usesIoUring(open.id()) && unsafe(open, GroupStopReason.IO_URING);
             }
             // A thaw that began before the count was read has unlisted the group.
             if (frozen.contains(open.claim())) {
+                if (unfenced) {
+                    open.markScanned(writes, recaptures);
+                }
                 open.markFreezeVerified(writes);
             }
             return true;

@@ -3,7 +3,7 @@ package io.fci.guard.executor.suspension;
 import io.fci.guard.executor.ownership.Authority;
 import io.fci.guard.executor.ownership.AuthorizedSteps;
 import io.fci.guard.executor.ownership.CleanupRecords;
-import io.fci.guard.executor.ownership.CleanupSchedule;
+import io.fci.guard.executor.ownership.CleanupRunner;
 import io.fci.guard.executor.ownership.FencingMechanisms;
 import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.executor.ownership.PollingThread;
@@ -23,18 +23,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /// Stops single groups while their incarnation continues: with a kill, or gracefully for a handover. Groups proceed
 /// independently. The lease thread calls [#kill] and [#handOver], and one worker calls [#step], which never waits.
 ///
 /// A group is reported as stopped only when its processes and addresses are gone, its stop actions have succeeded and
-/// its epoch is closed. The node fences itself only if a successor could start beside processes that can still act: the
-/// lease has expired, the policy waits for no fencing, the freeze was not verified, and the kill is not verified within
-/// the reaction time. Any other failure blocks only that group, and is retried; a node that is configured to reboot
-/// when a kill fails does so.
+/// its epoch is closed. A failure blocks only that group, and is retried. A node that is configured to reboot does so
+/// if the group can still act after the reaction time (A3), if its exit makes no progress (A5), or if another step
+/// fails. Any node fences itself if it cannot write the kill while a successor may start.
 public final class GroupStops {
     /// What else belongs to a stop. Called by the worker.
     public interface Listener {
@@ -55,6 +52,7 @@ public final class GroupStops {
     private static final long VERIFY_NANOS = 500_000;
     private static final long POLL_NANOS = 10_000_000;
     private static final long RETRY_NANOS = 5_000_000_000L;
+    private static final long EXIT_POLL_NANOS = 250_000_000;
     private static final long MAX_GAP_NANOS = 1_000_000_000;
     private static final int MAX_REASON_CHARACTERS = 1_000;
 
@@ -68,6 +66,11 @@ public final class GroupStops {
         Phase phase = Phase.GRACEFUL;
         /// Whether a successor may start by time alone.
         boolean urgent;
+        /// The result of the last [GroupKiller#killAndVerify].
+        boolean cannotAct;
+        boolean stoppedEarly;
+        long killByNanos = Long.MIN_VALUE;
+        final ExitStallTimer stall = new ExitStallTimer();
         long lastAttemptNanos = Long.MAX_VALUE;
         /// How long the present phase has failed to verify, and how much of that a successor may have been waiting.
         long failingNanos;
@@ -90,11 +93,10 @@ public final class GroupStops {
         }
     }
 
-    private record Finished(CleanupRecords.Entry entry, StopResult result) {}
-
     private final Authority authority;
     private final AuthorizedSteps steps;
     private final StopSteps stops;
+    private final GroupKiller killer;
     private final CleanupRecords records;
     private final StopCommands commands;
     private final FencingMechanisms fencing;
@@ -103,17 +105,19 @@ public final class GroupStops {
     private final Log log;
     private final NavigableMap<Claim, GroupStopReason> orders = new ConcurrentSkipListMap<>(
             Comparator.comparing(Claim::group).thenComparingLong(Claim::epoch).thenComparingLong(Claim::incarnation));
-    private final Queue<Finished> finished = new ConcurrentLinkedQueue<>();
 
     // Of the worker alone.
     private final Map<GroupEpoch, Stop> underWay = new LinkedHashMap<>();
-    private CleanupSchedule schedule = new CleanupSchedule(List.of(), List.of());
+    private CleanupRunner cleanup;
 
-    public GroupStops(Authority authority, AuthorizedSteps steps, StopSteps stops, CleanupRecords records,
-            StopCommands commands, FencingMechanisms fencing, long reactionNanos, Listener listener, Log log) {
+    public GroupStops(Authority authority, AuthorizedSteps steps, StopSteps stops, GroupKiller killer,
+            CleanupRecords records, StopCommands commands, FencingMechanisms fencing, long reactionNanos,
+            Listener listener, Log log) {
         this.authority = authority;
         this.steps = steps;
         this.stops = stops;
+        this.killer = killer;
+        this.cleanup = new CleanupRunner(commands);
         this.records = records;
         this.commands = commands;
         this.fencing = fencing;
@@ -126,11 +130,7 @@ public final class GroupStops {
     public void kill(Claim group, GroupStopReason reason) {
         authority.epochs().find(OpenEpoch.id(group)).ifPresent(open -> {
             open.markKilled(reason);
-            try {
-                stops.killGroup(open.id());
-            } catch (IOException e) {
-                log.warn("Cannot kill a group, trying again", "group", group.group(), "error", e);
-            }
+            killer.kill(open);
         });
         orders.put(group, reason);
     }
@@ -157,8 +157,8 @@ public final class GroupStops {
             }
             advance(stop);
         }
-        runStopActions();
         long now = now();
+        cleanup.step(now);
         return underWay.values().stream().mapToLong(stop -> stop.dueNanos > now ? stop.dueNanos - now : POLL_NANOS)
                 .min().orElse(PollingThread.IDLE);
     }
@@ -166,7 +166,7 @@ public final class GroupStops {
     /// The teardown of the incarnation takes over, and joins the stop commands that still run.
     private void dropOvertaken() {
         if (underWay.values().removeIf(stop -> !isCurrent(stop.open.claim()))) {
-            schedule = new CleanupSchedule(List.of(), List.of());
+            cleanup = new CleanupRunner(commands);
         }
     }
 
@@ -192,6 +192,7 @@ public final class GroupStops {
             // The epoch may have been opened since the lease thread looked for it.
             stop.open.markKilled(reason);
             stop.urgent = !stop.open.terms().fenced();
+            stop.killByNanos = now() + GroupKiller.maxScanNanos(reactionNanos);
             if (stop.phase == Phase.GRACEFUL || stop.phase == Phase.PROCESSES) {
                 stop.phase = Phase.PROCESSES;
                 stop.dueNanos = Long.MIN_VALUE;
@@ -239,7 +240,11 @@ public final class GroupStops {
                 }
             }
             case PROCESSES -> {
-                if (isVerified(stop, begun, stops.clearProcesses(stop.open))) {
+                if (begun < stop.killByNanos && killer.awaitsScan(stop.open)) {
+                    // The wait counts towards the reaction time.
+                    stop.lastAttemptNanos = Math.min(stop.lastAttemptNanos, begun);
+                    stop.dueNanos = begun + VERIFY_NANOS;
+                } else if (isVerified(stop, begun, stops.clearProcesses(stop.open))) {
                     stop.enter(Phase.ADDRESSES);
                 }
             }
@@ -250,11 +255,14 @@ public final class GroupStops {
                 }
             }
             case STOP_ACTIONS -> {
-                schedule.add(records.of(of));
-                stop.enter(Phase.AWAIT_STOP_ACTIONS);
+                // The commands that began before the exit end first.
+                if (cleanup.takeResult(of.group()).isPresent()) {
+                    cleanup.add(records.of(of));
+                    stop.enter(Phase.AWAIT_STOP_ACTIONS);
+                }
             }
             case AWAIT_STOP_ACTIONS ->
-                schedule.takeResult(of.group()).ifPresent(result -> stopActionsEnded(stop, result));
+                cleanup.takeResult(of.group()).ifPresent(result -> stopActionsEnded(stop, result));
             case CLOSE -> close(stop, begun);
         }
     }
@@ -268,28 +276,75 @@ public final class GroupStops {
         long gap = Math.max(0, begun - stop.lastAttemptNanos);
         stop.lastAttemptNanos = begun;
         stop.failingNanos += Math.min(gap, MAX_GAP_NANOS);
-        long overdue = begun - authority.lease().state().deadlineNanos();
-        boolean exposed = canOverlap(stop) && isCurrent(stop.open.claim()) && overdue >= 0;
-        stop.exposedNanos = exposed ? stop.exposedNanos + Math.min(Math.min(gap, overdue), reactionNanos / 4) : 0;
-        stop.dueNanos = now() + VERIFY_NANOS + (exposed ? 0 : stop.failingNanos / 16);
-        if (stop.exposedNanos >= reactionNanos) {
-            fencing.selfFence()
-                    .accept(stop.open.id() + " was not stopped within " + reactionNanos / 1_000_000 + " ms: " + reason);
-        } else if (!exposed && stop.failingNanos >= PATIENT_NANOS) {
-            block(stop, reason);
+        try {
+            if (result.equals(StopSteps.PROCESSES_LEFT)) {
+                awaitExit(stop, begun, gap);
+                return false;
+            }
+        } catch (IOException e) {
+            reason = String.valueOf(e.getMessage());
         }
-        if (canOverlap(stop)) {
-            // The lease may expire at any time, and nothing wakes this worker then.
-            stop.dueNanos = Math.min(stop.dueNanos, now() + reactionNanos / 4);
+        stop.cannotAct = false;
+        if (isOverdue(stop, begun, gap)) {
+            fencing.selfFence().accept(late(stop, reason));
+        } else if (stop.exposedNanos == 0 && stop.failingNanos >= PATIENT_NANOS) {
+            blockOrReboot(stop, reason);
         }
+        watchExpiry(stop);
         return false;
     }
 
-    /// Whether the group may have processes that can still act, with a successor that waits only for the lease. A freeze
-    /// does not hold a group that is killed for its io_uring or for a cgroup that another program can thaw.
+    /// The kill is written, so an exit of the guard would only kill the other groups too.
+    private void awaitExit(Stop stop, long begun, long gap) throws IOException {
+        stop.cannotAct = killer.killAndVerify(stop.open);
+        var of = stop.open.id();
+        if (isOverdue(stop, begun, gap)) {
+            var problem = late(stop, killer.describeRest(stop.open));
+            if (fencing.reboots()) {
+                fencing.selfFence().accept(problem);
+            } else {
+                log.error("SAFETY MARGIN EXCEEDED, and a self-fence would not help", "reason", problem);
+            }
+            stop.urgent = false;
+        } else if (stop.exposedNanos == 0 && stop.failingNanos >= PATIENT_NANOS) {
+            block(stop, stop.blocked.isPresent() ? stop.blocked.get() : killer.describeRest(stop.open));
+            stop.dueNanos = now() + EXIT_POLL_NANOS;
+        }
+        if (!stop.stoppedEarly && stop.failingNanos >= TeardownSequence.STOP_ANYWAY_NANOS) {
+            stop.stoppedEarly = true;
+            listener.ownershipEnded(of);
+            cleanup.add(records.of(of));
+        }
+        if (fencing.reboots() && !of.isPinned()
+                && stop.stall.update(begun, killer.cpuMicros(stop.open), authority.lease().quorumAnswers())) {
+            fencing.selfFence().accept(of + " is not stopped: " + killer.describeRest(stop.open));
+        }
+        watchExpiry(stop);
+    }
+
+    /// Counts the time in which a successor may have started beside the group, and plans the next attempt.
+    private boolean isOverdue(Stop stop, long begun, long gap) {
+        long overdue = begun - authority.lease().state().deadlineNanos();
+        boolean exposed = canOverlap(stop) && isCurrent(stop.open.claim()) && overdue >= 0;
+        stop.exposedNanos = exposed ? stop.exposedNanos + Math.min(Math.min(gap, overdue), reactionNanos / 4) : 0;
+        stop.dueNanos = now() + VERIFY_NANOS + (exposed ? 0 : Math.min(stop.failingNanos / 16, EXIT_POLL_NANOS));
+        return stop.exposedNanos >= reactionNanos;
+    }
+
+    /// The lease may expire at any time, and nothing wakes this worker then.
+    private void watchExpiry(Stop stop) {
+        if (canOverlap(stop)) {
+            stop.dueNanos = Math.min(stop.dueNanos, now() + reactionNanos / 4);
+        }
+    }
+
+    private String late(Stop stop, String reason) {
+        return stop.open.id() + " was not stopped within " + reactionNanos / 1_000_000 + " ms: " + reason;
+    }
+
+    /// Whether the group may have processes that can still act, with a successor that waits only for the lease.
     private static boolean canOverlap(Stop stop) {
-        return stop.urgent && stop.phase == Phase.PROCESSES && (!stop.open.isFreezeVerified() || stop.open.killed()
-                .filter(why -> why == GroupStopReason.IO_URING || why == GroupStopReason.FOREIGN_CGROUP).isPresent());
+        return stop.urgent && stop.phase == Phase.PROCESSES && !stop.cannotAct;
     }
 
     private void block(Stop stop, String reason) {
@@ -298,8 +353,12 @@ public final class GroupStops {
                     "epoch", stop.open.id().epoch(), "error", reason);
         }
         stop.blocked = Optional.of(reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARACTERS)));
-        stop.dueNanos = now() + RETRY_NANOS;
         report(stop);
+    }
+
+    private void blockOrReboot(Stop stop, String reason) {
+        block(stop, reason);
+        stop.dueNanos = now() + RETRY_NANOS;
         if (fencing.reboots()) {
             fencing.selfFence().accept(stop.open.id() + " is not stopped: " + reason);
         }
@@ -314,33 +373,12 @@ public final class GroupStops {
         }
     }
 
-    private void runStopActions() {
-        for (var next = finished.poll(); next != null; next = finished.poll()) {
-            schedule.finished(next.entry(), next.result(), now());
-        }
-        for (var stop : underWay.values()) {
-            if (stop.phase == Phase.AWAIT_STOP_ACTIONS) {
-                records.of(stop.open.id()).forEach(this::reportExtension);
-            }
-        }
-        for (var entry : schedule.due(now())) {
-            commands.cleanUp(entry, result -> finished.add(new Finished(entry, result)));
-        }
-    }
-
-    private void reportExtension(CleanupRecords.Entry entry) {
-        long millis = commands.extensionMillis(entry.of(), entry.resource());
-        if (millis > 0) {
-            schedule.extended(entry, now() + millis * 1_000_000);
-        }
-    }
-
     /// A record that is left belongs to a start that the kill overtook, or to a command that proved nothing.
     private void stopActionsEnded(Stop stop, StopResult result) {
         if (result instanceof StopResult.NotStopped(var reason)) {
             stop.enter(Phase.PROCESSES);
             stop.urgent = false;
-            block(stop, reason);
+            blockOrReboot(stop, reason);
         } else if (records.of(stop.open.id()).isEmpty()) {
             stop.enter(Phase.CLOSE);
         } else {

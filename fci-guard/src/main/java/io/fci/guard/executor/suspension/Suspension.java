@@ -42,7 +42,9 @@ public final class Suspension {
     private final Map<GroupEpoch, ToDaemon.GroupStopping> stopping = new HashMap<>();
     private final SuspensionEligibility eligibility;
     private final Optional<FreezeControl> freezes;
+    private final GroupKiller killer;
     private final GroupStops groupStops;
+    private final TeardownSequence.Parts teardown;
     private final AddressSuspension addresses;
     private final PollingThread eligibilityWorker;
     private final PollingThread freezeWorker;
@@ -63,7 +65,10 @@ public final class Suspension {
                 daemon, log);
         freezes = freezers.map(it -> new FreezeControl(it, authority.epochs(), authority.lease()::now,
                 parts.kills()::mustKill, events, log));
-        groupStops = new GroupStops(authority, parts.steps(), parts.stops(), parts.records(), parts.commands(),
+        killer = new GroupKiller(authority.epochs(), parts.stops(), freezers, freezes, fencing, log);
+        teardown = new TeardownSequence.Parts(authority, parts.stops(), killer, parts.records(), parts.commands(),
+                fencing.reboots());
+        groupStops = new GroupStops(authority, parts.steps(), parts.stops(), killer, parts.records(), parts.commands(),
                 fencing, reactionNanos, new GroupStops.Listener() {
                     @Override
                     public void stopping(ToDaemon.GroupStopping state) {
@@ -115,6 +120,7 @@ public final class Suspension {
             }
             case MachineEffect.KillGroup(var group, var reason) -> {
                 groupStops.kill(group, reason);
+                freezeWorker.wake();
                 parts.leaseFiles().killed(OpenEpoch.id(group));
                 stopWorker.wake();
             }
@@ -131,6 +137,16 @@ public final class Suspension {
                 addressWorker.wake();
             }
         }
+    }
+
+    /// Called by the lease thread when the incarnation ends; does not block.
+    public void killAll() {
+        killer.killAll();
+        freezeWorker.wake();
+    }
+
+    public TeardownSequence.Parts teardownParts() {
+        return teardown;
     }
 
     private void freeze(Claim group) {

@@ -100,7 +100,7 @@ final class SuspensionEligibility implements OpenGroups {
             }
             var group = describe(open.get());
             report(open.get(), group);
-            if (group.killAtExpiry().isEmpty()) {
+            if (group.isFrozenBeforeKill()) {
                 files.allowSuspension(of, group.terms());
             } else {
                 files.forbidSuspension(of);

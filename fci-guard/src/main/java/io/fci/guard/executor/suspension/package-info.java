@@ -50,4 +50,26 @@
 ///   spawns into a frozen slice. Without this rule, systemd thaws a slice, cannot stop a unit, or hangs.
 /// - **S15.** FCI's timers pause from the lease's deadline. Without this rule, a long pause fails a health check or
 ///   restarts a daemon.
+///
+/// ## The rules of a kill
+///
+/// Safety needs only that a killed group cannot act. Its exit takes about a second for each few gigabytes of memory,
+/// and any time on storage that hangs.
+///
+/// - **A1.** A group that has not exited stays frozen, and its kill is repeated. Without this rule, a late start runs.
+/// - **A2.** A killed group is *quiet* if its freeze was verified and never lifted, or if every thread is gone or has
+///   `PF_EXITING`. A new thread or a recaptured process voids that. A pending SIGKILL is not enough, because a system
+///   call in progress can still write.
+/// - **A3.** Within M, a group must be quiet. The freeze or kill request is enough if no successor waits for the lease
+///   alone: under a stronger policy, and for a copy without mounts or agents. Any other group must have exited if it
+///   has a writable mount, an agent or a foreign cgroup, if its node has a watchdog, or unless a scan after its freeze
+///   request found no io_uring. The guard delays a kill by up to M/4 for that scan, and the launcher until its
+///   escalation.
+/// - **A4.** DEAD, `Released`, `GuardUp` and a restart need the exit. Addresses are removed without waiting for it, and
+///   each group's stop actions follow its own exit. After 10 s they run anyway, and again if their resource had not
+///   exited.
+/// - **A5.** A node fences itself only if that helps. An exit of the guard ends nothing that a written kill has not. A
+///   reboot follows a missed A3, or 30 s in which the tasks used no CPU and a quorum answered. For a copy, it does so
+///   only in a teardown.
+/// - **A6.** During a teardown, the watchdog is fed only while A3 is met and no stop action is owed.
 package io.fci.guard.executor.suspension;

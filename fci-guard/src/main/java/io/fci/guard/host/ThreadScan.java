@@ -1,0 +1,67 @@
+package io.fci.guard.host;
+
+import io.fci.guard.containment.Cgroups;
+import io.fci.guard.containment.ProcFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Reads the state of every thread in some cgroups and their descendants. A main thread can exit alone, so the state of
+/// a process proves nothing.
+record ThreadScan(List<Path> trees) {
+    /// A pending SIGKILL is not enough, because a system call in progress can still take effect.
+    boolean allExit() throws IOException {
+        var listed = threads();
+        for (int thread : listed) {
+            if (thread == 0 || !ProcFiles.stat(thread).map(ProcFiles.Stat::exiting).orElseGet(() -> isGone(thread))) {
+                return false;
+            }
+        }
+        // A thread may have created another one before it exited.
+        return listed.containsAll(threads());
+    }
+
+    /// A main thread that has exited alone stays a zombie.
+    boolean noneExits() throws IOException {
+        for (int thread : threads()) {
+            if (ProcFiles.stat(thread).map(stat -> stat.exiting() && stat.state() != 'Z')
+                    .orElseGet(() -> !isGone(thread))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// For an operator: a thread that is left, with the kernel function in which it waits.
+    Optional<String> describeOne() throws IOException {
+        return threads().stream().flatMap(thread -> ProcFiles.stat(thread).stream().map(stat -> {
+            var function = ProcFiles.read(thread, "wchan").strip();
+            return "task " + thread + " (" + stat.name() + ") is in state " + stat.state()
+                    + (function.length() > 1 ? " in " + function : "");
+        })).findFirst();
+    }
+
+    private static boolean isGone(int thread) {
+        return thread != 0 && Files.notExists(Path.of("/proc/" + thread));
+    }
+
+    /// A thread outside this pid namespace is listed as 0.
+    private Set<Integer> threads() throws IOException {
+        var threads = new LinkedHashSet<Integer>();
+        for (var tree : trees) {
+            collect(tree, threads);
+        }
+        return threads;
+    }
+
+    private static void collect(Path cgroup, Set<Integer> threads) throws IOException {
+        threads.addAll(Cgroups.threads(cgroup));
+        for (var child : Cgroups.children(cgroup)) {
+            collect(child, threads);
+        }
+    }
+}
