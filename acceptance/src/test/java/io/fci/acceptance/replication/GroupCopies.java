@@ -16,11 +16,11 @@ import java.util.function.Predicate;
 /// The copies of a group, as `fci get group` shows them.
 ///
 /// @param states by node, such as `IN_SYNC`
-record GroupCopies(String state, String owner, long epoch, boolean changing, Map<String, String> states,
+public record GroupCopies(String state, String owner, long epoch, boolean changing, Map<String, String> states,
         JsonObject json) {
     static final Duration LIMIT = Duration.ofSeconds(150);
 
-    static GroupCopies await(Lab lab, String group, String what, Predicate<GroupCopies> good) {
+    public static GroupCopies await(Lab lab, String group, String what, Predicate<GroupCopies> good) {
         return of(eventually(what, LIMIT, () -> lab.look("get group " + group),
                 answer -> answer.code() == 0 && good.test(of(answer.json()))).json());
     }
@@ -40,7 +40,7 @@ record GroupCopies(String state, String owner, long epoch, boolean changing, Map
         return state.equals("ONLINE") && !changing;
     }
 
-    boolean isComplete() {
+    public boolean isComplete() {
         return isOnline() && Set.of("IN_SYNC", "ONLINE").containsAll(states.values());
     }
 

@@ -3,7 +3,7 @@ package io.fci.acceptance.safety;
 import java.util.Locale;
 
 /// Two nodes that acted for the group at one time, or one that did after its successor had.
-record Overlap(Witness witness, double millis, String sentence) {
+public record Overlap(Witness witness, double millis, String sentence) {
     static Overlap between(Span old, Span next) {
         double millis = (old.last() - next.first()) / 1e6;
         return new Overlap(old.witness(), millis, String.format(Locale.ROOT,

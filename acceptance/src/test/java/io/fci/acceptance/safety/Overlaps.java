@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Finds two owners in what the witnesses saw. Says so only where no order of the events explains what was seen.
-final class Overlaps {
+public final class Overlaps {
     /// From the first frame under the address to the first sign of its epoch: the process starts last, and on a busy machine late.
     /// Whoever speaks in another one's epoch does not get away with this: then the other one's next frame has no epoch left.
     private static final long START = 5_000_000_000L;
@@ -19,7 +19,7 @@ final class Overlaps {
         this.spans = spans;
     }
 
-    static List<Overlap> in(List<Span> spans) {
+    public static List<Overlap> in(List<Span> spans) {
         var checker = new Overlaps(spans);
         return Stream.of(checker.epochs(Witness.ANSWER), checker.epochs(Witness.PLACE), checker.epochs(Witness.PROCESS),
                 checker.processesAndPlaces(), checker.addresses(), checker.frames()).flatMap(List::stream).toList();

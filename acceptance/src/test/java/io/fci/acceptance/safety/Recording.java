@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 ///
 /// @param answers in the order in which they came
 /// @param failed when the questions were asked that were not answered, in that order
-record Recording(List<Span> spans, List<Answered> answers, List<Long> failed) {
+public record Recording(List<Span> spans, List<Answered> answers, List<Long> failed) {
     /// One answer to the client.
     ///
     /// @param asked on the boot clock in nanoseconds; the node acted between this and `heard`
@@ -27,7 +27,7 @@ record Recording(List<Span> spans, List<Answered> answers, List<Long> failed) {
     }
 
     /// @param machines which node has which hardware address
-    static Recording read(Path answers, Path wire, Path machines, Map<String, String> nodes, Diary diary) {
+    public static Recording read(Path answers, Path wire, Path machines, Map<String, String> nodes, Diary diary) {
         var heard = lines(answers).filter(words -> words.length == 5)
                 .map(w -> new Answered(number(w[0]), number(w[1]), w[2], number(w[3])))
                 .sorted(Comparator.comparingLong(Answered::heard))

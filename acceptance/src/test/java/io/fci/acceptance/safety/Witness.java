@@ -1,7 +1,7 @@
 package io.fci.acceptance.safety;
 
 /// Who saw that a node acted for the group.
-enum Witness {
+public enum Witness {
     /// A client that was answered.
     ANSWER("answers to a client"),
     /// The wire of the client's machine: frames that claim an address of the group.
