@@ -1,6 +1,8 @@
 """A client that asks an address without end and never waits for an answer before it asks again. Run in the client's namespace.
 
-Usage: prober.py ADDRESS PORT RECORDING [--every MS]
+Usage: prober.py ADDRESS[,ADDRESS...] PORT RECORDING [--every MS]
+
+Several addresses are asked in turn.
 
 Every few milliseconds a new connection is begun; each has a time limit of its own, so that one that hangs hides nothing. The recording has
 one line for each that was answered: "<ns begun> <ns answered> <the answer>", and for each other one "<ns begun> <ns ended> failed". Prints
@@ -10,6 +12,7 @@ ask, which is a measure of the machine and not of who was asked. Every clock is 
 """
 import collections
 import errno
+import itertools
 import json
 import select
 import socket
@@ -25,16 +28,19 @@ def now():
 
 class Prober:
     def __init__(self, address, port, recording):
-        self.target, self.recording = (address, port), recording
+        self.targets = itertools.cycle((each, port) for each in address.split(","))
+        self.recording = recording
         self.poll = select.epoll()
         self.asking = collections.OrderedDict()  # by descriptor, oldest first: socket, begun, what has come
         self.asked = self.answered = 0
 
     def ask(self):
         self.asked += 1
-        s = socket.socket(socket.AF_INET6 if ":" in self.target[0] else socket.AF_INET, socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
+        target = next(self.targets)
+        family = socket.AF_INET6 if ":" in target[0] else socket.AF_INET
+        s = socket.socket(family, socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
         begun = now()
-        code = s.connect_ex(self.target)
+        code = s.connect_ex(target)
         if code not in (0, errno.EINPROGRESS):
             s.close()
             self.recording.write(f"{begun} {now()} failed\n")
