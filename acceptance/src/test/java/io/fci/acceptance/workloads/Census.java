@@ -5,17 +5,13 @@ import static io.fci.acceptance.Eventually.eventually;
 import io.fci.acceptance.Places;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The guards and servers that ran before an event. A guard exits when it fences its node with `self_fence: kill`, so
 /// one that is gone afterwards counts as a self-fence.
 record Census(List<Member> guards, List<Member> servers) {
-    record Member(String node, ProcessHandle process) {
-        /// A zombie is alive but in no cgroup, and a reused PID is in a cgroup but not alive.
-        boolean isGone() {
-            return !process.isAlive() || !Places.processes(Places.machineCgroup(node)).contains(process.pid());
-        }
-    }
+    record Member(String node, ProcessHandle process) {}
 
     static Census take(List<String> nodes, Workload workload) {
         var servers = eventually(workload.serverCount() + " servers run", Administrator.LIMIT,
@@ -37,11 +33,20 @@ record Census(List<Member> guards, List<Member> servers) {
     }
 
     List<String> selfFencedNodes() {
-        return guards.stream().filter(Member::isGone).map(Member::node).toList();
+        return nodesOfGone(guards);
     }
 
     /// The node of each server that is gone.
     List<String> kills() {
-        return servers.stream().filter(Member::isGone).map(Member::node).toList();
+        return nodesOfGone(servers);
+    }
+
+    /// A zombie is alive but in no cgroup, and a reused PID is in a cgroup but not alive.
+    private static List<String> nodesOfGone(List<Member> members) {
+        // Once for each node, because it may have hundreds of cgroups.
+        var running = members.stream().map(Member::node).distinct()
+                .flatMap(node -> Places.processes(Places.machineCgroup(node)).stream()).collect(Collectors.toSet());
+        return members.stream().filter(each -> !each.process().isAlive() || !running.contains(each.process().pid()))
+                .map(Member::node).toList();
     }
 }
