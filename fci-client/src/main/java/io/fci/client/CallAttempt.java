@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.Context;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -127,9 +128,14 @@ final class CallAttempt<Q, A> {
         @Override
         public void onClose(Status status, Metadata trailers) {
             var reported = status.getCode() == Status.Code.CANCELLED ? explainCancellation(status) : status;
-            close(new Outcome(
-                    reported.isOk() ? Optional.empty() : Optional.of(Failure.of(reported.asRuntimeException(trailers))),
+            close(new Outcome(reported.isOk() ? Optional.empty() : Optional.of(failure(reported, trailers)),
                     sent.yes()));
+        }
+
+        private Failure failure(Status status, Metadata trailers) {
+            var failure = Failure.of(status.asRuntimeException(trailers));
+            boolean plaintext = session.channels().transport().credentials() instanceof InsecureChannelCredentials;
+            return plaintext && !sent.yes() ? failure.ofPlaintextHandshake() : failure;
         }
     }
 }

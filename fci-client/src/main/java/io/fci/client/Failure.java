@@ -24,6 +24,8 @@ record Failure(Status.Code code, ErrorReason reason, String message, Map<String,
         List<Violation> violations, boolean spoken, Optional<Throwable> cause) {
     static final String DOMAIN = "fci";
 
+    /// How gRPC describes a connection that the other side has closed.
+    private static final String NETWORK_CLOSED = "Network closed";
     private static final Pattern BROKEN_STREAM = Pattern.compile(
             "^(channel closed|http2 exception|RST_STREAM|Encountered end-of-stream|Received unexpected EOS)|GOAWAY");
 
@@ -97,6 +99,13 @@ record Failure(Status.Code code, ErrorReason reason, String message, Map<String,
 
     Failure saying(String sentence) {
         return new Failure(code, reason, sentence, metadata, violations, spoken, cause);
+    }
+
+    /// For a connection without TLS that was never established. A node with TLS closes it without an answer.
+    Failure ofPlaintextHandshake() {
+        return cause.map(Status::fromThrowable).map(Status::getDescription)
+                .filter(text -> text.startsWith(NETWORK_CLOSED))
+                .map(text -> saying(message + "; does it require TLS?")).orElse(this);
     }
 
     /// @param thrown may be null
@@ -204,10 +213,7 @@ record Failure(Status.Code code, ErrorReason reason, String message, Map<String,
     private static String transportSentence(String text, Throwable thrown) {
         var cause = thrown.getCause();
         if (cause == null) {
-            // What a listener with TLS does to a caller without, and the other way round.
-            return text.startsWith("Network closed")
-                    ? "the connection was closed immediately; does only one side use TLS?"
-                    : text;
+            return text.startsWith(NETWORK_CLOSED) ? "the node closed the connection" : text;
         }
         while (cause.getCause() != null && cause.getCause() != cause) {
             cause = cause.getCause();

@@ -9,6 +9,9 @@ import io.fci.v1.GetGroupRequest;
 import io.fci.v1.GetGroupResponse;
 import io.fci.v1.GroupServiceGrpc;
 import io.grpc.CallCredentials;
+import io.grpc.CallOptions;
+import io.grpc.Context;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
@@ -21,7 +24,9 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -74,6 +79,39 @@ class ConnectingTest extends TwoNodes {
                     var alone = builder.endpoints(endpoint).budget(Duration.ofMillis(400)).build()) {
                 assertThat(both.groups().get("orders")).isEqualTo(ORDERS);
                 assertThatThrownBy(() -> alone.groups().create(ORDERS)).isInstanceOf(NotDoneException.class);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClosedConnectionSuggestsTlsOnlyIfItWasNeverEstablished(boolean established) throws IOException {
+        byte[] emptySettingsFrame = {0, 0, 0, 4, 0, 0, 0, 0, 0};
+        var reported = new CompletableFuture<CallAttempt.Outcome>();
+        try (var node = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            var endpoint = Endpoint.parse("127.0.0.1:" + node.getLocalPort());
+            var transport = new TransportSettings(new DefaultChannelFactory(false, LONG),
+                    InsecureChannelCredentials.create(), Optional.empty(), List.of(), channel -> {}, LONG);
+            var runner = new ActionRunner();
+            try (var channels = new Channels(List.of(endpoint), transport, InetAddress::getAllByName)) {
+                var session = new Session(runner, channels, new Cluster(Optional.empty()),
+                        new EndpointCursor(channels, endpoint), LONG, LONG, new UnansweredRequests());
+                new CallAttempt<GetGroupRequest, GetGroupResponse>(session, Context.ROOT, response -> {},
+                        reported::complete).start(endpoint, Channels.Lane.CALLS, GroupServiceGrpc.getGetGroupMethod(),
+                                GetGroupRequest.newBuilder().setName("g".repeat(1_000)).build(), CallOptions.DEFAULT);
+                try (var connection = node.accept()) {
+                    if (established) {
+                        connection.getOutputStream().write(emptySettingsFrame);
+                        // Only the request is that long.
+                        assertThat(connection.getInputStream().readNBytes(1_000)).hasSize(1_000);
+                    }
+                    connection.shutdownOutput();
+                    assertThat(reported.join().failure().orElseThrow().message())
+                            .isEqualTo(
+                                    "the node closed the connection" + (established ? "" : "; does it require TLS?"));
+                }
+            } finally {
+                runner.close();
             }
         }
     }
