@@ -119,6 +119,7 @@ import io.fci.v1.WatchRequest;
 import io.fci.v1.WatchResponse;
 import io.fci.v1.WatchServiceGrpc;
 import io.fci.v1.WatchedObject;
+import io.grpc.Context;
 import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
@@ -135,6 +136,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A cluster that answers what a test wants to see on the screen: two nodes, one group, one operation.
@@ -150,6 +152,9 @@ public final class FakeCluster implements AutoCloseable {
     /// What was asked, in order.
     public final List<Message> asked = new CopyOnWriteArrayList<>();
 
+    /// How long the caller would have waited for each answer.
+    final List<Long> allowedSeconds = new CopyOnWriteArrayList<>();
+
     volatile ResponseHeader nodesHeader = HEADER;
     /// Empty: as a node of an earlier release.
     volatile Optional<ClusterHealth> health = Optional.empty();
@@ -162,6 +167,8 @@ public final class FakeCluster implements AutoCloseable {
     /// Becomes the refusal once a watch has begun.
     public volatile Optional<StatusRuntimeException> refusalAfterWatch = Optional.empty();
     public volatile Optional<StatusRuntimeException> refusalUntilLocalRead = Optional.empty();
+    /// If set, everything but local reads ends as if no answer had come in time.
+    volatile boolean tooSlow;
     /// Until then even local reads are refused, as by a node that has not yet read its users from a quorum.
     volatile Instant startingUntil = Instant.MIN;
 
@@ -332,11 +339,17 @@ public final class FakeCluster implements AutoCloseable {
         if (!isRepeated(request)) {
             asked.add(request);
         }
+        Optional.ofNullable(Context.current().getDeadline())
+                .ifPresent(deadline -> allowedSeconds.add(deadline.timeRemaining(TimeUnit.SECONDS)));
         if (withholdAnswer.getAndSet(false)) {
             return;
         }
         if (Instant.now().isBefore(startingUntil)) {
             caller.onError(refusal(Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_LEADER, "starting"));
+            return;
+        }
+        if (tooSlow && !local) {
+            caller.onError(io.grpc.Status.DEADLINE_EXCEEDED.asRuntimeException());
             return;
         }
         if (local) {

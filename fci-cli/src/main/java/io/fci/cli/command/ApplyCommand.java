@@ -1,7 +1,7 @@
 package io.fci.cli.command;
 
 import io.fci.cli.apply.GroupApplier;
-import io.fci.cli.option.DurationConverter;
+import io.fci.cli.option.ConnectionOptions;
 import io.fci.cli.output.Terminal;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -32,16 +32,13 @@ public final class ApplyCommand implements Callable<Integer> {
     @Option(names = "--no-wait", description = "Wait only for operations that a later change depends on. Groups may then restart at the same time.")
     private boolean noWait;
 
-    @Option(names = "--timeout", paramLabel = "TIME", defaultValue = "2m", converter = DurationConverter.class, description = "How long to wait for each operation. Default: ${DEFAULT-VALUE}.")
-    private Duration timeout;
-
     ApplyCommand(Terminal terminal) {
         this.terminal = terminal;
     }
 
     @Override
     public Integer call() {
-        var settings = new GroupApplier.Settings(allowDisruption, dryRun, !noWait, timeout, MIN_UPTIME);
-        return plan.run(terminal, applier -> applier.apply(settings));
+        var settings = new GroupApplier.Settings(allowDisruption, dryRun, !noWait, plan.operationTimeout(), MIN_UPTIME);
+        return plan.run(terminal, ConnectionOptions::openForOperations, applier -> applier.apply(settings));
     }
 }

@@ -1,6 +1,7 @@
 package io.fci.cli.command;
 
 import io.fci.cli.apply.GroupApplier;
+import io.fci.cli.option.ConnectionOptions;
 import io.fci.cli.output.Terminal;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -23,6 +24,6 @@ public final class DiffCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return plan.run(terminal, GroupApplier::diff);
+        return plan.run(terminal, ConnectionOptions::open, GroupApplier::diff);
     }
 }

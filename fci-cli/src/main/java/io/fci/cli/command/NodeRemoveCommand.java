@@ -1,7 +1,6 @@
 package io.fci.cli.command;
 
 import io.fci.cli.option.ConnectionOptions;
-import io.fci.cli.option.DurationConverter;
 import io.fci.cli.option.RequestOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.MembershipSummary;
@@ -14,11 +13,9 @@ import io.fci.client.FciException;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.Node;
 import io.fci.v1.ReadOptions;
-import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci node remove`.
@@ -38,19 +35,16 @@ final class NodeRemoveCommand implements Callable<Integer> {
     @Mixin
     private RequestOptions request;
 
-    @Option(names = "--timeout", paramLabel = "TIME", defaultValue = "2m", converter = DurationConverter.class, description = "How long to wait for the demotion of a voter. Default: ${DEFAULT-VALUE}.")
-    private Duration timeout;
-
     NodeRemoveCommand(Terminal terminal) {
         this.terminal = terminal;
     }
 
     @Override
     public Integer call() {
-        try (var client = connection.open()) {
+        try (var client = connection.openForOperations()) {
             var before = client.nodes().list(ReadOptions.getDefaultInstance());
             try (var _ = VoterProgress.start(client, terminal)) {
-                client.nodes().demoteAndRemove(node, timeout,
+                client.nodes().demoteAndRemove(node, connection.operationTimeout(),
                         r -> r.setRequestId(request.requestId()).setValidateOnly(request.dryRun()));
             } catch (FciException refusal) {
                 // This refusal tells the operator to stop the node.

@@ -7,7 +7,9 @@ import io.fci.cli.option.ConnectionOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Output;
 import io.fci.cli.output.Terminal;
+import io.fci.client.FciClient;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -36,7 +38,11 @@ final class PlanOptions {
     @Option(names = "--show-secrets", description = "Show arguments, environment values, agent parameters and mount options in the plan.")
     private boolean showSecrets;
 
-    int run(Terminal terminal, Function<GroupApplier, ExitCode> action) {
+    Duration operationTimeout() {
+        return connection.operationTimeout();
+    }
+
+    int run(Terminal terminal, Function<ConnectionOptions, FciClient> open, Function<GroupApplier, ExitCode> action) {
         if (prune == selector.isBlank()) {
             throw new IllegalArgumentException(prune
                     ? "--prune needs a label selector, such as -l team=orders"
@@ -49,7 +55,7 @@ final class PlanOptions {
             }
             terminal.note("warning: " + brokenLink + "; skipping it");
         });
-        try (var client = connection.open()) {
+        try (var client = open.apply(connection)) {
             return action
                     .apply(new GroupApplier(client, files, prune ? Optional.of(selector) : Optional.empty(),
                             new PlanPrinter(terminal, output.format(), showSecrets)))

@@ -1,7 +1,6 @@
 package io.fci.cli.command;
 
 import io.fci.cli.option.ConnectionOptions;
-import io.fci.cli.option.DurationConverter;
 import io.fci.cli.option.SelectorOption;
 import io.fci.cli.output.CheckCode;
 import io.fci.cli.output.ExitCode;
@@ -11,6 +10,7 @@ import io.fci.cli.output.Output.Format;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.StatusScreen;
 import io.fci.cli.output.Terminal;
+import io.fci.cli.output.UnavailableText;
 import io.fci.client.FciClient;
 import io.fci.client.NotFoundException;
 import io.fci.client.ServerException;
@@ -28,6 +28,7 @@ import io.fci.v1.ReadOptions.Consistency;
 import io.fci.v1.WatchRequest;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -53,7 +54,8 @@ public final class StatusCommand implements Callable<Integer> {
 
     private final Terminal terminal;
     private boolean synced;
-    private long startNanos;
+    /// What the requests have used of the timeout. The time to open a client does not count.
+    private Duration spent = Duration.ZERO;
     /// The local state that the first attempt read while it waited for a leader.
     private Optional<StatusScreen> slowLeader = Optional.empty();
 
@@ -79,10 +81,6 @@ public final class StatusCommand implements Callable<Integer> {
             + " 1 for a warning such as lost redundancy, 2 for a group that is down or no quorum, 3 if unknown.")
     private boolean check;
 
-    @Option(names = "--timeout", paramLabel = "TIME", converter = DurationConverter.class, description = "How long"
-            + " to wait for nodes that are slow to answer. Default: 10s.")
-    private Duration timeout = Duration.ofSeconds(10);
-
     public StatusCommand(Terminal terminal) {
         this.terminal = terminal;
     }
@@ -93,10 +91,6 @@ public final class StatusCommand implements Callable<Integer> {
         if (check && watch) {
             throw new IllegalArgumentException("--check excludes --watch");
         }
-        if (!timeout.isPositive()) {
-            throw new IllegalArgumentException("--timeout must be longer than 0");
-        }
-        startNanos = System.nanoTime();
         try {
             return run();
         } catch (UnavailableException e) {
@@ -110,15 +104,13 @@ public final class StatusCommand implements Callable<Integer> {
 
     /// A refusal or a lost quorum shows within the short limit. Only a slow answer is worth the rest of the timeout.
     private int run() {
-        if (timeout.compareTo(PATIENCE) <= 0) {
-            return run(timeout, false);
-        }
+        boolean hurried = connection.requestTimeout().compareTo(PATIENCE) > 0;
+        var budget = hurried ? PATIENCE : connection.requestTimeout();
         slowLeader = Optional.empty();
-        try {
-            return run(PATIENCE, true);
+        try (var client = connection.open(budget)) {
+            return watch ? watch(client) : once(client, hurried);
         } catch (UnavailableException e) {
-            if (e.reason() != ErrorReason.ERROR_REASON_NO_LEADER
-                    && Status.fromThrowable(e).getCode() != Status.Code.DEADLINE_EXCEEDED) {
+            if (watch || !hurried || !deservesMoreTime(e)) {
                 throw e;
             }
             // Even the local read was refused, and the node's certificate avoids that wait.
@@ -126,36 +118,43 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
-    private int retry(UnavailableException first) {
-        var remaining = timeout.minusNanos(System.nanoTime() - startNanos);
-        if (remaining.compareTo(MIN_RETRY_TIME) < 0) {
-            return showUnconfirmed(slowLeader.orElseThrow(() -> first), first);
-        }
-        try {
-            return run(remaining, false);
-        } catch (UnavailableException e) {
-            return showUnconfirmed(slowLeader.orElseThrow(() -> e), first);
-        }
+    private boolean deservesMoreTime(UnavailableException e) {
+        return e.reason() == ErrorReason.ERROR_REASON_NO_LEADER || UnavailableText.timedOut(e)
+                || (connection.hasTimeout() && !e.reasonIsQuorum());
     }
 
-    private int run(Duration budget, boolean hurried) {
-        try (var client = connection.open(budget)) {
-            return watch ? watch(client) : once(client, hurried);
+    private Duration remaining() {
+        return connection.requestTimeout().minus(spent);
+    }
+
+    private int retry(UnavailableException first) {
+        if (remaining().compareTo(MIN_RETRY_TIME) < 0) {
+            return showUnconfirmed(slowLeader.orElseThrow(() -> first), first);
+        }
+        try (var client = connection.open(remaining())) {
+            return once(client, false);
+        } catch (UnavailableException e) {
+            return showUnconfirmed(slowLeader.orElseThrow(() -> e), first);
         }
     }
 
     /// @param hurried whether a second attempt with more time can follow
     private int once(FciClient client, boolean hurried) {
         if (local) {
-            return show(read(client, Consistency.CONSISTENCY_LOCAL, true), ExitCode.OK);
+            return show(timedRead(client, Consistency.CONSISTENCY_LOCAL, true), ExitCode.OK);
         }
         try {
-            return show(read(client, Consistency.CONSISTENCY_LINEARIZABLE, true), ExitCode.OK);
+            return show(timedRead(client, Consistency.CONSISTENCY_LINEARIZABLE, true), ExitCode.OK);
         } catch (UnavailableException e) {
             if (!e.reasonIsQuorum()) {
-                throw e;
+                // A busy node may not manage to say in time that it has no quorum.
+                if (!UnavailableText.timedOut(e) || remaining().compareTo(MIN_RETRY_TIME) < 0) {
+                    throw e;
+                }
+                var known = lastKnown(Collections.min(List.of(PATIENCE, remaining())));
+                return showUnconfirmed(Optional.of(known).filter(StatusCommand::isCutOff).orElseThrow(() -> e), e);
             }
-            var known = read(client, Consistency.CONSISTENCY_LOCAL, false);
+            var known = lastKnown(hurried ? PATIENCE : lastResortBudget());
             // A leader that is slow for a moment has not lost its quorum.
             if (hurried && e.reason() == ErrorReason.ERROR_REASON_NO_LEADER && !known.header().getLeader().isEmpty()) {
                 slowLeader = Optional.of(known);
@@ -165,9 +164,36 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
+    /// The timeout may be used up by then, but the last known state is worth a short wait.
+    private Duration lastResortBudget() {
+        var timeout = connection.requestTimeout();
+        return Collections.max(List.of(Collections.min(List.of(timeout, PATIENCE)), timeout.dividedBy(3)));
+    }
+
+    /// A new client begins with the preferred node again. Only that node knows whether its own lease is suspended.
+    private StatusScreen lastKnown(Duration budget) {
+        try (var client = connection.open(budget)) {
+            return timedRead(client, Consistency.CONSISTENCY_LOCAL, false);
+        }
+    }
+
+    private static boolean isCutOff(StatusScreen known) {
+        return known.header().getLeader().isEmpty() || known.health().getProblemsList().stream()
+                .anyMatch(problem -> problem.getCode().equals("LEASE_SUSPENDED"));
+    }
+
+    private StatusScreen timedRead(FciClient client, Consistency consistency, boolean quorum) {
+        long start = System.nanoTime();
+        try {
+            return read(client, consistency, quorum);
+        } finally {
+            spent = spent.plusNanos(System.nanoTime() - start);
+        }
+    }
+
     private int showUnconfirmed(StatusScreen known, UnavailableException cause) {
         int code = show(known, ExitCode.UNAVAILABLE);
-        terminal.error(cause.getMessage());
+        terminal.error(UnavailableText.brief(cause));
         return code;
     }
 
@@ -272,9 +298,21 @@ public final class StatusCommand implements Callable<Integer> {
     /// A cluster that does not answer is something to keep watching.
     private void paint(FciClient client) {
         try {
-            once(client, false);
+            onceWithinTimeout(client);
         } catch (UnavailableException e) {
-            terminal.error(e.getMessage());
+            terminal.error(UnavailableText.brief(e));
+        }
+    }
+
+    private int onceWithinTimeout(FciClient client) {
+        spent = Duration.ZERO;
+        try {
+            return once(client, false);
+        } catch (UnavailableException e) {
+            if (!UnavailableText.timedOut(e)) {
+                throw e;
+            }
+            return retry(e);
         }
     }
 

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,18 +43,47 @@ public final class ConnectionOptions {
     @Option(names = "--tls-dir", paramLabel = "DIR", hidden = true)
     private Path directory = Path.of(System.getenv().getOrDefault("FCI_TLS_DIR", ""));
 
+    @Option(names = "--timeout", paramLabel = "TIME", converter = DurationConverter.class, description = "How long to"
+            + " wait for each answer (default: 10s) and for each operation (default: 2m), such as 30s. An operation"
+            + " continues after a timeout.")
+    private Optional<Duration> timeout = Optional.empty();
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
     private static final Path CONFIGURATION = Path.of("/etc/fci");
     private static final Duration DEFAULT_BUDGET = Duration.ofSeconds(10);
+    private static final Duration DEFAULT_OPERATION_TIMEOUT = Duration.ofMinutes(2);
     private static final int ATTEMPTS = 5;
+    /// A timeout that is meant for a long operation must not be spent on one silent node.
+    private static final Duration MAX_ATTEMPT = Duration.ofSeconds(20);
     private static final Duration QUORUM_CHECK = Duration.ofSeconds(3);
     private static final Duration SHORT_BUDGET = Duration.ofSeconds(3);
     private static final int SHORT_ATTEMPTS = 3;
 
+    public boolean hasTimeout() {
+        return timeout.isPresent();
+    }
+
+    /// Of one call with its retries.
+    public Duration requestTimeout() {
+        if (timeout.filter(given -> !given.isPositive()).isPresent()) {
+            throw new IllegalArgumentException("--timeout must be longer than 0");
+        }
+        return timeout.orElse(DEFAULT_BUDGET);
+    }
+
+    public Duration operationTimeout() {
+        return timeout.orElse(DEFAULT_OPERATION_TIMEOUT);
+    }
+
     public FciClient open() {
-        return open(DEFAULT_BUDGET);
+        return open(requestTimeout());
+    }
+
+    /// A short `--timeout` limits only the wait for the operation, so that it leaves no request's outcome unknown.
+    public FciClient openForOperations() {
+        return open(timeout.filter(given -> given.compareTo(DEFAULT_BUDGET) > 0).orElse(DEFAULT_BUDGET));
     }
 
     /// @param budget of one call with its retries
@@ -62,10 +92,12 @@ public final class ConnectionOptions {
         var asked = given.isEmpty()
                 ? OwnCluster.in(CONFIGURATION).map(OwnCluster::endpoints).orElse(List.of("127.0.0.1:7400"))
                 : given;
-        var builder = NettyChannels.clientBuilder().endpoints(asked.toArray(String[]::new)).budget(budget);
+        var warmUp = new ConnectionWarmUp();
+        var builder = NettyChannels.clientBuilder().channelFactory(warmUp).endpoints(asked.toArray(String[]::new))
+                .budget(budget);
         if (budget.compareTo(DEFAULT_BUDGET) > 0) {
             // A longer budget is of no use against a slow node if each attempt stays short.
-            builder.attempt(budget.dividedBy(ATTEMPTS));
+            builder.attempt(Collections.min(List.of(budget.dividedBy(ATTEMPTS), MAX_ATTEMPT)));
         } else if (budget.compareTo(SHORT_BUDGET) < 0) {
             // One silent node would otherwise use it up.
             builder.attempt(budget.dividedBy(SHORT_ATTEMPTS));
@@ -73,6 +105,7 @@ public final class ConnectionOptions {
         var repeated = Optional.ofNullable(command).flatMap(RequestOptions::finalAnswerFor);
         var client = tls().map(builder::tls).orElseGet(builder::plaintext).build();
         repeated.ifPresent(client::requestFinalAnswer);
+        warmUp.connect(budget);
         return client;
     }
 

@@ -12,6 +12,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /// The command's transport, tuned for start-up time: it skips the search for transports, resolvers and native code.
@@ -19,7 +20,7 @@ public final class NettyChannels {
     private static final int TCP_CONNECT_MILLIS = 1_000;
 
     /// One daemon thread for the life of the process.
-    private static final EventLoopGroup LOOP = new MultiThreadIoEventLoopGroup(1,
+    static final EventLoopGroup LOOP = new MultiThreadIoEventLoopGroup(1,
             new DefaultThreadFactory("fci-transport", true), NioIoHandler.newFactory());
 
     private NettyChannels() {}
@@ -41,7 +42,14 @@ public final class NettyChannels {
         });
     }
 
-    private static ManagedChannelBuilder<?> newBuilder(String host, int port, ChannelCredentials credentials) {
+    /// Waits until the transport's thread has finished its present work.
+    ///
+    /// @return false if it is still busy at the limit
+    static boolean awaitIdle(Duration limit) throws InterruptedException {
+        return limit.isPositive() && LOOP.submit(() -> {}).await(limit.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    static ManagedChannelBuilder<?> newBuilder(String host, int port, ChannelCredentials credentials) {
         // A literal needs no resolver, whose classes take tens of milliseconds to load.
         var builder = host.indexOf(':') >= 0 || host.matches("\\d{1,3}(\\.\\d{1,3}){3}")
                 ? NettyChannelBuilder.forAddress(new InetSocketAddress(host, port), credentials)

@@ -11,7 +11,6 @@ import io.fci.client.OperationHandle;
 import io.fci.client.WaitTimedOutException;
 import io.fci.v1.Operation;
 import io.fci.v1.Step;
-import java.time.Duration;
 import java.util.Locale;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,10 +23,6 @@ public final class OperationOptions {
     @Mixin
     private Output output;
 
-    @Option(names = "--timeout", paramLabel = "TIME", defaultValue = "2m", converter = DurationConverter.class, description = "How long to wait for the operation, such as 30s or 2m. The operation continues after a"
-            + " timeout. Default: ${DEFAULT-VALUE}.")
-    private Duration timeout;
-
     @Option(names = "--no-wait", description = "Return as soon as the request is committed.")
     private boolean noWait;
 
@@ -37,7 +32,7 @@ public final class OperationOptions {
     private int shown;
 
     public FciClient open() {
-        return connection.open();
+        return connection.openForOperations();
     }
 
     public Format format() {
@@ -77,10 +72,10 @@ public final class OperationOptions {
     private Operation await(FciClient client, OperationHandle handle, Terminal terminal) {
         showSteps(handle.operation(), terminal);
         if (format() != Format.TABLE || handle.ended()) {
-            return handle.await(timeout);
+            return handle.await(connection.operationTimeout());
         }
         try (var _ = SlowStops.of(client, terminal, handle.operation())) {
-            return handle.await(timeout, operation -> showSteps(operation, terminal));
+            return handle.await(connection.operationTimeout(), operation -> showSteps(operation, terminal));
         }
     }
 

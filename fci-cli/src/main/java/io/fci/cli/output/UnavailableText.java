@@ -4,9 +4,11 @@ import io.fci.client.MaybeDoneException;
 import io.fci.client.NotDoneException;
 import io.fci.client.UnavailableException;
 import io.fci.v1.ErrorReason;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -14,19 +16,38 @@ import picocli.CommandLine.Model.CommandSpec;
 public final class UnavailableText {
     private static final String SETUP_ADVICE = "\nnext: this machine has no /etc/fci/node.yaml; name a node with"
             + " --endpoint, or set one up with 'fci init' or 'fci join'";
+    private static final String TIMEOUT_ADVICE = "if a machine is slow, allow more time with --timeout";
 
     private UnavailableText() {}
+
+    /// Whether a node was too slow, and none has named a reason.
+    public static boolean timedOut(UnavailableException error) {
+        return Status.fromThrowable(error).getCode() == Status.Code.DEADLINE_EXCEEDED;
+    }
+
+    /// One line. After a timeout it omits the client's own limit, which may be only a part of `--timeout`.
+    public static String brief(UnavailableException error) {
+        if (!timedOut(error) || endpoints(error).isEmpty()) {
+            return error.getMessage();
+        }
+        return endpoints(error).stream().map(UnavailableException::getMessage)
+                .collect(Collectors.joining("; ", "no node could answer: ", " (" + TIMEOUT_ADVICE + ")"));
+    }
+
+    private static List<UnavailableException> endpoints(UnavailableException error) {
+        return Stream.of(error.getSuppressed()).filter(UnavailableException.class::isInstance)
+                .map(UnavailableException.class::cast).toList();
+    }
 
     /// @param hasLostQuorum asked only about a write whose error does not name that cause
     /// @param unconfigured whether this machine is not a node, and the command names none
     public static String of(UnavailableException error, CommandSpec command, BooleanSupplier hasLostQuorum,
             boolean unconfigured) {
-        var endpoints = Stream.of(error.getSuppressed()).filter(UnavailableException.class::isInstance)
-                .map(UnavailableException.class::cast).toList();
+        var endpoints = endpoints(error);
         boolean noQuorum = endpoints.stream().anyMatch(each -> each.reason() == ErrorReason.ERROR_REASON_NO_QUORUM)
                 || (error instanceof MaybeDoneException && !endpoints.isEmpty() && hasLostQuorum.getAsBoolean());
         if (!noQuorum && (endpoints.isEmpty() || !(error instanceof MaybeDoneException))) {
-            return error.getMessage() + (unconfigured && !error.reasonIsQuorum() ? SETUP_ADVICE : "");
+            return brief(error) + (unconfigured && !error.reasonIsQuorum() ? SETUP_ADVICE : "");
         }
         var lines = new ArrayList<>(
                 List.of(noQuorum ? "no quorum could be reached:" : "no node could answer:"));
@@ -43,7 +64,8 @@ public final class UnavailableText {
         lines.add("next: 'fci status' " + (noQuorum ? "names the missing voters" : "shows whether there is a quorum")
                 + (local == null || Boolean.TRUE.equals(local.getValue())
                         ? ""
-                        : "; --local reads a node's last known state"));
+                        : "; --local reads a node's last known state")
+                + (noQuorum ? "" : "; " + TIMEOUT_ADVICE));
         return String.join("\n", lines);
     }
 }

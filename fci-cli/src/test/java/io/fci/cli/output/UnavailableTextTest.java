@@ -56,6 +56,6 @@ class UnavailableTextTest {
         error.addSuppressed(new UnavailableException("n1: timed out"));
         assertThat(UnavailableText.of(error, CommandSpec.create(), () -> true, false)).startsWith("no quorum");
         assertThat(UnavailableText.of(error, CommandSpec.create(), () -> false, false))
-                .startsWith("no node could answer");
+                .startsWith("no node could answer").endsWith("--timeout");
     }
 }
