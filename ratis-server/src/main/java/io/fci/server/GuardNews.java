@@ -48,6 +48,7 @@ final class GuardNews implements GuardEvents {
 
     private final Clock clock;
     private final GuardStatistics statistics;
+    private final ExpiryKills kills = new ExpiryKills();
     private final List<Consumer<ToDaemon>> listeners = new CopyOnWriteArrayList<>();
     private final List<Runnable> tickListeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Concerned concerned;
@@ -87,6 +88,7 @@ final class GuardNews implements GuardEvents {
     @Override
     public void received(ToDaemon message) {
         statistics.received(message);
+        kills.received(message);
         listeners.forEach(listener -> listener.accept(message));
     }
 
@@ -132,7 +134,8 @@ final class GuardNews implements GuardEvents {
     }
 
     @Override
-    public void tornDown(long incarnation, LeaseLossReason reason, String why, List<Step> steps) {
+    public void tornDown(long incarnation, LeaseLossReason reason, String cause, List<Step> steps) {
+        var why = cause + (LivenessWiring.reason(reason).isExpiry() ? kills.clauses(incarnation) : "");
         LOG.warn("The guard stopped all groups: incarnation={} reason={} steps={}", incarnation, why,
                 steps.stream().map(s -> s.what() + " " + s.took().toNanos() / 1_000 + " us")
                         .collect(Collectors.joining(", ")));

@@ -104,7 +104,8 @@ public final class IncidentSummaries {
                 .flatMapToLong(each -> each.outageMillis().stream()).max();
         var drain = operations.stream().filter(each -> each.kind() == Operation.Kind.DRAIN).findFirst();
         boolean partial = isPartial();
-        var clauses = new ArrayList<>(List.of(brief(cause, Quota.MAX_EVENT_CHARACTERS)));
+        var clauses = new ArrayList<>(List.of(brief(IncidentKills.sharedCause(cause), Quota.MAX_EVENT_CHARACTERS)));
+        clauses.addAll(IncidentKills.clauses(state, id, operations, cause));
         failures().ifPresent(clauses::add);
         clauses.addAll(results(impacts));
         if (drain.map(Operation::progress).orElse(null) instanceof Operation.Progress.Failed(var why)) {

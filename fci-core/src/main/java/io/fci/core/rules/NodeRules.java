@@ -86,7 +86,7 @@ public final class NodeRules {
         FencingRules.over(turn, c.node(), new Progress.Failed(MessageCode.REJOINED_BEFORE_FENCING.of(c.node(),
                 turn.revision())));
         TakeoverRules.over(turn, new Loss(c.node(), node.life().last(), Proof.STOPPED, ended(turn, node, c),
-                c.endedMillis(), true, expiry.isPresent()));
+                c.endedMillis(), true, expiry.isPresent(), expiry.isPresent()));
         Severed.leave(turn);
         WaitingGroups.place(turn);
         FencingRules.reassign(turn, c.node());
@@ -163,10 +163,11 @@ public final class NodeRules {
                 yield new Loss(c.node(), c.incarnation(), Proof.STOPPED,
                         MessageCode.SEQUENCE.of(MessageCode.LEASE_ENDED.of(c.node()),
                                 MessageCode.DETAIL.of(dead.reason().message(dead.why()))),
-                        dead.endedMillis(), false, true);
+                        dead.endedMillis(), false, true, true);
             }
-            case Evidence.Dead dead -> loss(c, Proof.STOPPED,
-                    MessageCode.GUARD_STOPPED_GROUPS.of(cause(turn, dead.reason(), dead.why())), dead.endedMillis());
+            case Evidence.Dead dead -> new Loss(c.node(), c.incarnation(), Proof.STOPPED,
+                    MessageCode.GUARD_STOPPED_GROUPS.of(cause(turn, dead.reason(), dead.why())), dead.endedMillis(),
+                    false, false, dead.reason().isExpiry());
             case Evidence.Fenced fenced -> {
                 FencingRules.confirmed(turn, node, c.incarnation(), fenced);
                 yield loss(c, Proof.TURNED_OFF, MessageCode.FENCED_BY.of(fenced.by(),

@@ -75,7 +75,7 @@ public final class ReleaseRules {
 
     /// No resource has failed, so no budget is charged. The incarnation goes on, but the epoch is closed for good.
     private static void stoppedByGuard(Turn turn, Group group, Owned owned, Command.GuardStop stop) {
-        var why = cause(owned.node(), stop);
+        var why = cause(turn.state(), group, owned.node(), stop);
         var begun = owned.intent() instanceof Intent.Stop
                 ? group
                 : Operations.begin(turn, group, stop.reason() == StopReason.HANDED_OVER ? Kind.MOVE : Kind.RESTART,
@@ -105,14 +105,15 @@ public final class ReleaseRules {
                 .or(() -> RequirementResults.fallback(state, group));
     }
 
-    private static Message cause(NodeName node, Command.GuardStop stop) {
+    private static Message cause(State state, Group group, NodeName node, Command.GuardStop stop) {
         boolean known = stop.lease() != LossReason.UNKNOWN;
         return switch (stop.reason()) {
             case HANDED_OVER -> MessageCode.HANDED_OVER_BY_GUARD.of(node,
                     known ? MessageCode.DETAIL.of(stop.lease().message()) : Message.none());
             case UNKNOWN -> MessageCode.STOPPED_BY_GUARD.of(node);
             default -> MessageCode.STOPPED_AT_EXPIRY.of(node,
-                    known ? MessageCode.REMARK.of(stop.lease().message()) : Message.none(), stop.reason().message());
+                    known ? MessageCode.REMARK.of(stop.lease().message()) : Message.none(),
+                    KillReasons.ofGuardStop(state, group, stop.reason()));
         };
     }
 }

@@ -26,6 +26,7 @@ import io.fci.core.state.Ownership.Next;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.Ownership.Waiting;
+import io.fci.core.state.State;
 import io.fci.core.state.Takeover.Proof;
 import io.fci.core.status.GroupStates;
 import java.util.ArrayList;
@@ -43,14 +44,19 @@ public final class TakeoverRules {
     /// @param silentMillis how long it had not been heard
     /// @param isBack its next life begins in the same entry
     /// @param common the lease expired for a cause that other nodes may share; `why` is then a whole sentence
+    /// @param expired the guard has reported that the lease expired, which a suspended group might have survived
     record Loss(NodeName node, long incarnation, Proof proof, Message why, long silentMillis, boolean isBack,
-            boolean common) {
+            boolean common, boolean expired) {
         Loss(NodeName node, long incarnation, Proof proof, Message why, long silentMillis, boolean isBack) {
-            this(node, incarnation, proof, why, silentMillis, isBack, false);
+            this(node, incarnation, proof, why, silentMillis, isBack, false, false);
         }
 
         Message sentence() {
             return isBack || common ? why : MessageCode.WAS_LOST.of(node, why);
+        }
+
+        Message sentence(State state, Group group) {
+            return expired ? KillReasons.ofExpiry(state, group, sentence()) : sentence();
         }
     }
 
@@ -82,7 +88,8 @@ public final class TakeoverRules {
                 Assignment.block(turn, free(group, loss));
             case Intent.Run() when loss.common() -> afterCommonOutage(turn, group, loss);
             case Intent.Run() -> {
-                var begun = Operations.begin(turn, group, Kind.FAILOVER, Cause.NODE_LOST, loss.sentence(),
+                var begun = Operations.begin(turn, group, Kind.FAILOVER, Cause.NODE_LOST,
+                        loss.sentence(turn.state(), group),
                         wasOnItsWay(turn, group, loss) ? OptionalLong.empty() : OptionalLong.of(awayFrom(turn, loss)));
                 Operations.step(turn, begun, Action.DETECT, loss.node().value(), Optional.empty(),
                         loss.silentMillis(), Optional.empty());
@@ -131,7 +138,7 @@ public final class TakeoverRules {
                         && operation.steps().stream().noneMatch(step -> step.action() == Action.START));
         var begun = unfinished.isPresent()
                 ? group
-                : Operations.begin(turn, group, Kind.FAILOVER, Cause.NODE_LOST, loss.sentence(),
+                : Operations.begin(turn, group, Kind.FAILOVER, Cause.NODE_LOST, loss.sentence(turn.state(), group),
                         OptionalLong.of(awayFrom(turn, loss)));
         Operations.step(turn, begun, Action.DETECT, loss.node().value(), Optional.empty(), loss.silentMillis(),
                 unfinished.map(_ -> loss.sentence()));

@@ -157,7 +157,9 @@ public enum Feature {
     /// The last standby of an asynchronous group is not rebuilt while another one is.
     ONE_STANDBY_KEEPS_ITS_DATA(5),
     /// A move that interrupts a failover does not count the time for which the new primary has served.
-    OUTAGES_WITHOUT_SERVING_TIME(5);
+    OUTAGES_WITHOUT_SERVING_TIME(5),
+    /// The operation after a lease expiry says why its group was not suspended, also if the incarnation ended.
+    KILL_REASONS(5);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

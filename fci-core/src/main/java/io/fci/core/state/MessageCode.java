@@ -40,6 +40,12 @@ public enum MessageCode {
     STOP_NOT_SUSPENDABLE, STOP_LIMIT_EXCEEDED, STOP_BY_LAUNCHER, STOP_HANDED_OVER, STOP_UNKNOWN,
     /// The same, for an obstacle on the machine.
     STOP_FREEZE_FAILED, STOP_IO_URING, STOP_FOREIGN_CGROUP, STOP_WATCHDOG, STOP_NO_FREEZER,
+    /// The same, with [Feature#KILL_REASONS].
+    STOP_OUTSIDE_SERVICE, STOP_UNTRACKED_WORK, STOP_CLUSTER_LIMIT_ZERO, STOP_GROUP_LIMIT_ZERO,
+    /// The same, for a resource.
+    STOP_OCF_AGENT, STOP_ONE_SHOT_PROGRAM, STOP_WRITABLE_MOUNT,
+    /// The end of an incarnation, and one of those reasons.
+    KILLED_WITH_INCARNATION,
     /// Groups that a guard stopped.
     STOPPED_AT_EXPIRY, HANDED_OVER_BY_GUARD, STOPPED_BY_GUARD, GROUP_STOPPED_BY_GUARD,
     /// With [Feature#REWORDED_EVENTS].

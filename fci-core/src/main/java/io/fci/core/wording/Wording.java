@@ -123,6 +123,14 @@ public final class Wording {
             case STOP_FOREIGN_CGROUP -> "the group has a cgroup that another program can thaw";
             case STOP_WATCHDOG -> "the node has a watchdog";
             case STOP_NO_FREEZER -> "the node has no cgroup freezer";
+            case STOP_OUTSIDE_SERVICE -> "the group has requested a service from systemd or Docker";
+            case STOP_UNTRACKED_WORK -> "the group has handed work to systemd or atd";
+            case STOP_CLUSTER_LIMIT_ZERO -> "the cluster's suspend_limit is 0";
+            case STOP_GROUP_LIMIT_ZERO -> "the group's suspend_limit is 0";
+            case STOP_OCF_AGENT -> "resource '{0}' is an OCF agent, whose effects a freeze does not stop";
+            case STOP_ONE_SHOT_PROGRAM -> "resource '{0}' is a one-shot program, whose effects a freeze does not stop";
+            case STOP_WRITABLE_MOUNT -> "resource '{0}' is a writable file system, which a freeze does not stop";
+            case KILLED_WITH_INCARNATION -> "{0}; not suspended because {1}";
             case STOPPED_AT_EXPIRY -> "the lease of {0} expired{1}, and {2}";
             case HANDED_OVER_BY_GUARD -> "{0} had no working daemon{1}";
             case STOPPED_BY_GUARD -> "the guard of {0} stopped it while the daemon was away";

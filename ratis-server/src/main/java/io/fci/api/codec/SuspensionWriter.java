@@ -6,6 +6,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.core.state.StopReason;
 import io.fci.core.state.SuspensionTerms;
+import io.fci.core.wording.KillRemedies;
 import io.fci.v1.Suspension;
 import io.fci.v1.Suspension.Obstacle;
 
@@ -47,8 +48,7 @@ final class SuspensionWriter {
     private static Suspension write(NodeName owner, StopReason obstacle) {
         var message = switch (obstacle) {
             case IO_URING -> killed(Obstacle.OBSTACLE_IO_URING, "a process on " + owner
-                    + " uses io_uring, or that kernel cannot rule it out; this needs the takeover policy"
-                    + " lease-and-fence or manual");
+                    + " uses io_uring, or that kernel cannot rule it out; " + KillRemedies.IO_URING);
             case FOREIGN_CGROUP -> killed(Obstacle.OBSTACLE_FOREIGN_CGROUP,
                     "a process on " + owner + " is in a container or scope that another program can thaw");
             case OUTSIDE_SERVICE -> killed(Obstacle.OBSTACLE_FOREIGN_CGROUP, "a service that it requested from systemd"

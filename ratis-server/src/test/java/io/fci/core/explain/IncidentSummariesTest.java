@@ -10,6 +10,8 @@ import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IncidentSummariesTest {
     private static final String CRASH = "report sql app failed \"exit 1\"";
@@ -54,6 +56,36 @@ class IncidentSummariesTest {
         assertThat(ended.partial()).isFalse();
         assertThat(after().events().values().stream().dropWhile(event -> !event.is(EventCode.NODE_LOST)))
                 .allMatch(event -> event.incident().orElseThrow() == ended.id());
+    }
+
+    @Test
+    void eachKillOfAPauseHasItsReasonAndRemedy() {
+        assertThat(only("set suspend_limit 30s", "killed sql io_uring no_quorum 1s",
+                "killed web limit_exceeded no_quorum 30s").summary())
+                .startsWith("the lease of a expired (no quorum acknowledged its lease); killed sql because the group"
+                        + " uses io_uring")
+                .contains("innodb_use_native_aio=0",
+                        "killed web because the suspension exceeded its limit (remedy: raise suspend_limit)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ended a no_quorum 1s", "ended a no_quorum 1s common", "rejoins a no_quorum 1s"})
+    void theEndOfTheIncarnationNamesTheObstacles(String end) {
+        assertThat(only("set suspend_limit 30s", "obstacle sql io_uring", "limit web 0s", end).summary())
+                .contains("killed sql because the group uses io_uring", "innodb_use_native_aio=0",
+                        "killed web because the group's suspend_limit is 0 (remedy: ")
+                .containsOnlyOnce("uses io_uring");
+    }
+
+    @Test
+    void aCrashIsNotBlamedOnAnObstacle() {
+        assertThat(only("obstacle sql io_uring", "lost a").summary()).doesNotContain("killed", "remedy");
+    }
+
+    @Test
+    void anExpiryWithoutAKnownObstacleQuotesTheNodeOnceItHasRejoined() {
+        assertThat(only("set suspend_limit 30s", "ended a no_quorum 1s common").summary()).doesNotContain("reported");
+        assertThat(only("rejoins a no_quorum 1s").summary()).contains("; a reported: its lease expired;");
     }
 
     @Test
