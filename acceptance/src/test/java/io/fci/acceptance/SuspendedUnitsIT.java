@@ -33,6 +33,13 @@ class SuspendedUnitsIT {
             ExecReload=/bin/true
             ExecStop=/bin/true
             END
+            cat > alive.service <<'END'
+            [Service]
+            WatchdogSec=15
+            NotifyAccess=all
+            LimitCORE=0
+            ExecStart=/bin/sh -c 'while sleep 1; do systemd-notify WATCHDOG=1; done'
+            END
             printf '[Service]\\nExecStart=/bin/sleep infinity\\nExecStopPost=/bin/true\\n' > side.service
             printf '[Service]\\nSlice=fci.slice\\nExecStart=/bin/touch /packages/stray\\n' > stray.service
             printf '[Timer]\\nOnActiveSec=10ms\\nAccuracySec=1ms\\n' > stray.timer
@@ -72,7 +79,9 @@ class SuspendedUnitsIT {
         if (!machines.owner("n1", "side").equals(owner)) {
             run("fci move side " + owner);
         }
+        run("fci create alive --unit alive --suspend-limit 5m --possible " + owner);
         aUnitRidesThroughWhileItsNeighbourStopsAndTimersFire();
+        aWatchdogThatRanOutInTheSuspensionIsNoFailure();
         nothingThawsAUnitAfterATakeover();
     }
 
@@ -88,6 +97,7 @@ class SuspendedUnitsIT {
         run("systemctl start stray.timer && systemctl reload --no-block db");
         await("the timer's service was killed", "systemctl is-failed stray");
         run("systemctl stop stray.timer && systemctl daemon-reload");
+        await("the watchdog has run out", "! systemctl --quiet is-active alive");
         assertThat(writes()).isEqualTo(written);
 
         DebianMachines.NODES.forEach(machines::heal);
@@ -98,6 +108,13 @@ class SuspendedUnitsIT {
         assertThat(mainPid()).isEqualTo(pid);
         assertThat(run("fci history my-db")).doesNotContain("failed");
         assertThat(DebianMachines.PACKAGES.resolve("stray")).doesNotExist();
+    }
+
+    private void aWatchdogThatRanOutInTheSuspensionIsNoFailure() {
+        await("the history names the suspension", "fci history --steps | grep 'WatchdogSec= in a suspension'");
+        await("the unit has restarted", "systemctl is-active alive");
+        assertThat(run("fci history alive")).doesNotContain("failed");
+        run("fci delete alive --force");
     }
 
     private void nothingThawsAUnitAfterATakeover() {

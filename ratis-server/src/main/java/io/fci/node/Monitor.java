@@ -30,6 +30,7 @@ import io.fci.resource.Agent;
 import io.fci.resource.AgentFailed;
 import io.fci.resource.Agents;
 import io.fci.resource.CopyControl;
+import io.fci.resource.RecentSuspensions;
 import io.fci.resource.Surroundings;
 import io.fci.resource.logs.Printed;
 import io.fci.time.BackgroundTask;
@@ -74,6 +75,7 @@ public final class Monitor implements AutoCloseable {
     private final Hands hands;
     private final NodeName self;
     private final Residents residents;
+    private final RecentSuspensions suspensions;
     private final Printed printed;
     private final CopyControl copies;
     private final PausableClock clock;
@@ -163,8 +165,10 @@ public final class Monitor implements AutoCloseable {
         this.self = self;
         this.printed = printed;
         this.copies = surroundings.copies();
-        this.residents = new Residents(new Agents(hands, self, surroundings, clock,
-                name -> journal.state().group(name).filter(group -> group.meta().strict()).isPresent()),
+        var agents = new Agents(hands, self, surroundings, clock,
+                name -> journal.state().group(name).filter(group -> group.meta().strict()).isPresent());
+        this.suspensions = agents.suspensions();
+        this.residents = new Residents(agents,
                 (key, resource, attempt, how) -> inputs.add(new Input.ProcessEnded(key, resource, attempt, how)));
         this.clock = clock;
         this.releasePreparation = CompletableFuture::completedFuture;
@@ -205,6 +209,7 @@ public final class Monitor implements AutoCloseable {
 
     /// See [Upkeep#suspension].
     public void suspension(LossReason reason, long millis) {
+        suspensions.add(Duration.ofMillis(millis));
         inputs.add(new Input.Suspension(reason, millis));
     }
 

@@ -27,6 +27,7 @@ public final class Agents {
     private final PausableClock clock;
     private final Predicate<GroupName> strict;
     private final PackageUpgrades upgrades;
+    private final RecentSuspensions suspensions;
 
     /// @param strict whether an escaped process fails the group's resource
     public Agents(Hands hands, NodeName self, Surroundings surroundings, PausableClock clock,
@@ -37,6 +38,11 @@ public final class Agents {
         this.hands = hands;
         this.self = self;
         this.upgrades = new PackageUpgrades(Path.of("/"), clock);
+        this.suspensions = new RecentSuspensions(clock.base());
+    }
+
+    public RecentSuspensions suspensions() {
+        return suspensions;
     }
 
     /// @param spec of the group, for what a process is told about itself
@@ -55,7 +61,7 @@ public final class Agents {
             case ResourceKind.NetworkName name -> new NetworkNameAgent();
             case Replicated _ -> surroundings.copies().role(claim, ending);
             case ResourceKind.SystemdUnit unit -> new UnitAgent(hands, claim, resource, unit,
-                    environment(claim, spec, resource), spec.ips(), ending, upgrades, clock);
+                    environment(claim, spec, resource), spec.ips(), ending, upgrades, suspensions, surroundings, clock);
             case ResourceKind.Program program -> new ProcessAgent(hands, claim, resource.name().value(), program,
                     environment(claim, spec, resource, program, ending), spec.ips(),
                     Duration.ofMillis(resource.policy().stopTimeoutMillis()), ending, clock);

@@ -51,6 +51,12 @@ public interface Surroundings {
         return inUse.getMessage();
     }
 
+    /// When systemd last began to stop the unit, by the monotonic clock; empty if it does not say. Waits for a bounded
+    /// time.
+    default Optional<Long> unitStopNanos(String unit) {
+        return Optional.empty();
+    }
+
     default CopyControl copies() {
         return CopyControl.NONE;
     }

@@ -30,12 +30,16 @@ final class UnitAgent implements Agent {
     static final int EXITED = 11;
     static final int STOPPED = 12;
     static final int RESTARTED = 13;
+    static final int WATCHDOG = 14;
+    static final int TIMED_OUT = 15;
 
     private final Hands hands;
     private final GroupClaim claim;
     private final String resource;
     private final String unit;
     private final PackageUpgrades upgrades;
+    private final RecentSuspensions suspensions;
+    private final Surroundings surroundings;
     private final Agent wrapper;
     private final Set<HealthCheck> failingChecks = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean awaitsUpgrade = new AtomicBoolean();
@@ -46,12 +50,14 @@ final class UnitAgent implements Agent {
     /// @param addresses of the group
     UnitAgent(Hands hands, GroupClaim claim, ResourceSpec spec, ResourceKind.SystemdUnit kind,
             Map<String, String> identity, List<String> addresses, Ending ending, PackageUpgrades upgrades,
-            PausableClock clock) {
+            RecentSuspensions suspensions, Surroundings surroundings, PausableClock clock) {
         this.hands = hands;
         this.claim = claim;
         this.resource = spec.name().value();
         this.unit = kind.unit();
         this.upgrades = upgrades;
+        this.suspensions = suspensions;
+        this.surroundings = surroundings;
         this.wrapper = new ProcessAgent(hands, claim, resource, kind, withTimeouts(identity, spec.policy()), addresses,
                 Duration.ofMillis(spec.policy().stopTimeoutMillis()), ending, clock);
     }
@@ -123,6 +129,8 @@ final class UnitAgent implements Agent {
             case FAILED -> unit + " failed";
             case NOT_STARTED -> unit + " did not start";
             case EXITED -> unit + " ended";
+            case WATCHDOG -> timerExpired("WatchdogSec=");
+            case TIMED_OUT -> timerExpired("RuntimeMaxSec= or another timeout");
             case STOPPED -> stoppedExternally();
             case RESTARTED -> {
                 plannedExit = Optional.of("was told by systemd to restart, which is not counted as a failure");
@@ -130,6 +138,17 @@ final class UnitAgent implements Agent {
             }
             default -> "the supervisor of " + unit + " is gone: " + main.sentence();
         };
+    }
+
+    /// The exit can follow the timer by minutes: a frozen unit handles systemd's signal only after the thaw, and may
+    /// then dump core or stop slowly. So the time at which systemd began to stop it decides.
+    private String timerExpired(String setting) {
+        if (!suspensions.isEmpty()) {
+            plannedExit = suspensions.explaining(surroundings.unitStopNanos(unit))
+                    .map(length -> "ran out of its " + setting + " in a suspension of " + length.toMillis()
+                            + " ms, so systemd stopped it; its restart is not counted as a failure");
+        }
+        return unit + " ended";
     }
 
     private String stoppedExternally() {

@@ -199,7 +199,7 @@ public final class FciServer implements AutoCloseable {
                 new MemberMachines(config.node(), journal::state, shared.guard(), others), new Remembered(),
                 shared.networks(), new ClusterHosts(shared.network().directory(), journal::state),
                 new EarlyProbes(config.node(), journal::state, shared.guard(), clock, Thread::startVirtualThread),
-                openProbePorts(shared), shared.copies());
+                openProbePorts(shared), shared.copies(), shared.units());
         var duplicates = new DuplicateClaims(shared.network().directory(),
                 node -> journal.state().node(node).filter(Node::isUp).isPresent(),
                 // While this node holds a lease, a quorum works and soon declares a member lost that holds none.

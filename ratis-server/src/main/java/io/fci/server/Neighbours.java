@@ -12,6 +12,7 @@ import io.fci.network.connections.Remembered;
 import io.fci.resource.CopyControl;
 import io.fci.resource.NodeProbePorts;
 import io.fci.resource.Surroundings;
+import io.fci.resource.systemd.UnitStates;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// What is known of other machines: by this node's network, which is asked through the guard, and by what the members say.
 record Neighbours(Hands hands, MemberMachines members, Remembered clients,
         ClientNetworks networks, ClusterHosts hosts, EarlyProbes earlyProbes,
-        NodeProbePorts probePorts, CopyControl copies) implements AddressProbe, Surroundings {
+        NodeProbePorts probePorts, CopyControl copies, UnitStates units) implements AddressProbe, Surroundings {
     private static final Logger LOG = LoggerFactory.getLogger(Neighbours.class);
 
     @Override
@@ -51,6 +52,11 @@ record Neighbours(Hands hands, MemberMachines members, Remembered clients,
     @Override
     public Optional<String> withoutInterface(GroupSpec spec, ResourceKind.Address address) {
         return members.withoutInterface(spec, address);
+    }
+
+    @Override
+    public Optional<Long> unitStopNanos(String unit) {
+        return units.stopNanos(unit);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.ResourceState;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import io.fci.core.state.StopReason;
@@ -135,6 +136,28 @@ class MonitorSuspensionTest {
             create(station.up(), new ResourceKind.SystemdUnit("web.service"));
             station.await("the report", () -> !station.group().epochState().watchdogUnits().isEmpty());
             assertThat(station.group().epochState().watchdogUnits()).containsExactly(new ResourceName("web"));
+        }
+    }
+
+    @Test
+    void aWatchdogThatRanOutInASuspensionIsNoFailureButALaterOneIs() {
+        int watchdogExit = 14;
+        try (var station = new Station()) {
+            create(station.up(), new ResourceKind.SystemdUnit("web.service"));
+            station.passUntil("online", () -> station.resource("web").phase() == ResourceState.Phase.ONLINE);
+            var first = station.hands.pid("orders", "web");
+            station.hands
+                    .send(new ToDaemon.Resumed(station.incarnation(), LeaseLossReason.NO_QUORUM, "why", 10_000, 1));
+            station.hands.exit("orders", "web", watchdogExit);
+            station.await("the restart", () -> station.hands.runs("orders", "web")
+                    && !station.hands.pid("orders", "web").equals(first));
+            assertThat(failures(station)).isEmpty();
+            assertThat(station.monitor.notable()).singleElement().asString()
+                    .contains("WatchdogSec= in a suspension of 10000 ms");
+
+            station.pass(6_000);
+            station.hands.exit("orders", "web", watchdogExit);
+            station.await("the failure", () -> !failures(station).isEmpty());
         }
     }
 

@@ -148,6 +148,18 @@ final class SystemdBus implements AutoCloseable {
         }
     }
 
+    /// When the unit last left the active state, by `CLOCK_MONOTONIC`; 0 if it never has.
+    long activeExitMicros(String unit) throws IOException {
+        try {
+            UInt64 micros = connection.getRemoteObject(SYSTEMD, manager.loadUnit(unit).getPath(), Properties.class,
+                    false).Get(UNIT, "ActiveExitTimestampMonotonic");
+            return micros.longValue();
+        } catch (DBusException | DBusExecutionException e) {
+            close();
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
     @Override
     public void close() {
         connection.disconnect();

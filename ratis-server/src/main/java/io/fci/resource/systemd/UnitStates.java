@@ -36,7 +36,7 @@ public final class UnitStates implements AutoCloseable {
     private final AtomicBoolean warned = new AtomicBoolean();
     private volatile Optional<SystemdBus> bus = Optional.empty();
     /// A question that was not answered in time. Until it is, nobody waits for another.
-    private volatile Future<Boolean> overdue = CompletableFuture.completedFuture(false);
+    private volatile Future<?> overdue = CompletableFuture.completedFuture(false);
 
     /// @param socket of the bus
     /// @param patience how long an answer is waited for
@@ -63,14 +63,24 @@ public final class UnitStates implements AutoCloseable {
 
     /// Whether it runs, starts, stops or has left processes behind; empty: systemd does not say.
     public Optional<Boolean> runs(String unit) {
+        return ask(unit, () -> connected().runs(unit));
+    }
+
+    /// When systemd last began to stop the unit, by the clock of [System#nanoTime]; empty: it does not say.
+    public Optional<Long> stopNanos(String unit) {
+        return ask(unit, () -> connected().activeExitMicros(unit)).filter(micros -> micros > 0)
+                .map(TimeUnit.MICROSECONDS::toNanos);
+    }
+
+    private <T> Optional<T> ask(String unit, Callable<T> question) {
         if (!overdue.isDone()) {
             return Optional.empty();
         }
-        var answer = asking.submit(() -> connected().runs(unit));
+        var answer = asking.submit(question);
         try {
-            var runs = answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            var value = answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
             warned.set(false);
-            return Optional.of(runs);
+            return Optional.of(value);
         } catch (ExecutionException e) {
             warn(unit, e.getCause().toString());
         } catch (TimeoutException e) {
