@@ -32,6 +32,7 @@ class AuthorizationRuleTest {
             "lackedMemory", "uncontained", "awaitedService", "followsSessions", "whenExamined", "requireLimit",
             "requireUnits", "requireInterface", "requirePort", "has", "marked", "target", "cutOff", "probe", "look",
             "awaitNews", "onRouteChange", "rest", "descriptors", "isFrozen", "isEmpty", "isNodeFrozen", "usesIoUring",
+            "isEmptyExcept", "isQuiet", "isFreeOfIoUring", "recaptures", "cpuMicros", "describeTask",
             "hasForeignCgroup", "hasOutsideService", "hasUntrackedWork",
             "onForeignCgroup", "awaitApplied", "pid", "ended", "collect",
             "strange", "equals",
