@@ -202,7 +202,10 @@ public final class CopyRules {
             return OptionalLong.of(0);
         }
         var resources = group.resources().values();
-        return from.isPresent() && Feature.OUTAGES_WITHOUT_SERVING_TIME.isIn(turn.state())
+        boolean repeated = turn.state().events().values().stream()
+                .anyMatch(event -> event.message().is(MessageCode.PRIMARY_PREPARED)
+                        && event.operation().equals(group.operation()));
+        return from.isPresent() && !repeated && Feature.OUTAGES_WITHOUT_SERVING_TIME.isIn(turn.state())
                 && resources.stream().allMatch(each -> each.phase() == ResourceState.Phase.ONLINE)
                         ? resources.stream().mapToLong(each -> Math.max(0, each.since() - from.getAsLong())).max()
                         : OptionalLong.empty();
