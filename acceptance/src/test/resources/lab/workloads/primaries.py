@@ -58,7 +58,8 @@ def redis_terms(connection: socket.socket, replies: BinaryIO) -> Iterator[bytes]
         head = replies.readline()
         if not head.startswith(b"$"):
             raise OSError(f"unexpected reply {head!r}")
-        fields = dict(line.split(b":", 1) for line in read(replies, int(head[1:]) + 2).split() if b":" in line)
+        lines = (line.partition(b":") for line in read(replies, int(head[1:]) + 2).split())
+        fields = {name: value for name, _, value in lines}
         yield fields[b"master_replid"] if fields[b"role"] == b"master" else b""
 
 
