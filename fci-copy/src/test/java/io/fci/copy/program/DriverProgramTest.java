@@ -131,7 +131,7 @@ class DriverProgramTest {
     void onlyADivergedCopyIsRebuilt() throws Exception {
         put("follow.exit", "1");
         copy.order(PRIMARY);
-        copy.await("reacts", status -> !status.details().note().isEmpty() || status.dataId().startsWith("rebuilt"));
+        Await.until("a second verb has run", () -> calls().size() > 1);
         assertThat(calls()).containsOnly("follow " + PRIMARY.host());
         put("follow.exit", "10");
         copy.await("follows", status -> status.position().term() == PRIMARY.term());
