@@ -1,5 +1,6 @@
 package io.fci.core;
 
+import io.fci.core.state.CopyReport;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -14,6 +15,7 @@ import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -103,6 +105,16 @@ final class Successions {
         });
     }
 
+    /// A demoted asynchronous primary may return to its paused node if no other copy has reached its final position.
+    private static boolean hasLastWritesAlone(State state, GroupName name, Owned owner) {
+        var group = state.group(name).orElseThrow();
+        return group.replication().copy(owner.node()).report().flatMap(report -> report.details().end())
+                .filter(end -> group.replication().copies().keySet().stream().filter(node -> !node.equals(owner.node()))
+                        .flatMap(node -> CopyStates.report(state, group, node).flatMap(CopyReport::offer).stream())
+                        .noneMatch(end::isReachedBy))
+                .isPresent();
+    }
+
     /// What it was called before; nothing of it ran.
     private static Optional<Group> renamed(State before, State after, Group is) {
         return before.group(is.name()).isPresent()
@@ -116,7 +128,8 @@ final class Successions {
     private static void owner(List<String> broken, State after, GroupName name, Optional<Owned> was,
             Owned is) {
         boolean stays = was.isPresent() && was.get().withIntent(is.intent()).equals(is);
-        require(broken, stays || after.nodes().get(is.node()).pauseState().paused().isEmpty(),
+        require(broken, stays || after.nodes().get(is.node()).pauseState().paused().isEmpty()
+                || hasLastWritesAlone(after, name, is),
                 "group " + name + " was given to " + is.node() + ", which is paused");
         require(broken, stays || is.epoch() == after.revision(),
                 "group " + name + " has epoch " + is.epoch() + ", which did not begin at revision " + after.revision());

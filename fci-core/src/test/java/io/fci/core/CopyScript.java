@@ -5,7 +5,9 @@ import io.fci.core.command.Command;
 import io.fci.core.explain.CopySummary;
 import io.fci.core.explain.CopyView;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.FinalPosition;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
@@ -57,8 +59,8 @@ final class CopyScript {
         });
     }
 
-    /// copy db b PHASE [data ID] [offers OFFSET] [backlog MEGABYTES] [commits-wait] [note TEXT]. A standby or a primary
-    /// keeps its data ID by default.
+    /// copy db b PHASE [data ID] [offers OFFSET] [backlog MEGABYTES] [commits-wait] [note TEXT] [catching-up]
+    /// [ended OFFSET|unknown PERSISTENCE]. A standby or a primary keeps its data ID by default.
     private static Command report(State state, Group group, NodeName node, Line line) {
         var phase = CopyReport.Phase.valueOf(line.word().toUpperCase(Locale.ROOT));
         boolean hasData = phase == CopyReport.Phase.STANDBY || phase == CopyReport.Phase.PRIMARY;
@@ -67,7 +69,16 @@ final class CopyScript {
         long backlog = line.next("backlog") ? Long.parseLong(line.word()) << 20 : 0;
         return CopyProgress.report(group, ChildGroups.on(state, group, node).orElseThrow(), phase, dataId, offset,
                 new CopyReport.Details(0, backlog, line.next("commits-wait"), "",
-                        line.next("note") ? line.word() : ""));
+                        line.next("note") ? line.word() : "", line.next("catching-up"),
+                        line.next("ended") ? Optional.of(end(group, line)) : Optional.empty()));
+    }
+
+    private static FinalPosition end(Group group, Line line) {
+        long term = group.replication().term().number();
+        return line.next("unknown")
+                ? FinalPosition.unknown(term)
+                : new FinalPosition(new CopyPosition(term, Long.parseLong(line.word())),
+                        FinalPosition.Persistence.valueOf(line.word().toUpperCase(Locale.ROOT)));
     }
 
     /// set-copies db [stale] [reconfirm] a b c: the owner proposes these members.

@@ -24,6 +24,7 @@ import io.fci.core.state.FailbackExclusions;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.FileSystem;
+import io.fci.core.state.FinalPosition;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupRequirement;
@@ -625,7 +626,8 @@ public final class CoreRandom {
 
     private Replication replication() {
         return new Replication(named(this::copy, _ -> nodeName()), natural(),
-                new Replication.Term(natural(), text(), maybe(this::position), maybe(this::nodeName)),
+                new Replication.Term(natural(), text(), maybe(this::position), maybe(this::nodeName),
+                        maybe(this::finalPosition)),
                 new Replication.Secret(text()));
     }
 
@@ -637,7 +639,12 @@ public final class CoreRandom {
     private CopyReport copyReport() {
         return new CopyReport(natural(), number(), text(), of(CopyReport.Phase.values()), text(),
                 maybe(() -> new CopyReport.Offer(position(), natural())),
-                new CopyReport.Details(number(), natural(), flag(), text(), text()));
+                new CopyReport.Details(number(), natural(), flag(), text(), text(), flag(),
+                        maybe(this::finalPosition)));
+    }
+
+    private FinalPosition finalPosition() {
+        return new FinalPosition(position(), of(FinalPosition.Persistence.values()));
     }
 
     private CopyPosition position() {

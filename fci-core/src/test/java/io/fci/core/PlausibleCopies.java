@@ -4,13 +4,16 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
 import io.fci.core.placement.Deadlines;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Feature;
+import io.fci.core.state.FinalPosition;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -120,7 +123,11 @@ record PlausibleCopies(Random random, State state) {
                 pick(List.of(dataId, dataId, "", "restored" + state.revision())), Optional.empty(),
                 new CopyReport.Details(5432, random.nextInt(2) * 2L * CopyReport.MAX_BACKLOG_BYTES,
                         random.nextBoolean(),
-                        "digest" + random.nextInt(2), pick(List.of("", "the disk is slow"))));
+                        "digest" + random.nextInt(2), pick(List.of("", "the disk is slow")),
+                        CopyStates.keepsLastWrites(state, group) && random.nextBoolean(),
+                        Optional.of(new FinalPosition(new CopyPosition(group.replication().term().number(), 2),
+                                pick(List.of(FinalPosition.Persistence.values()))))
+                                .filter(_ -> CopyStates.keepsLastWrites(state, group) && random.nextBoolean())));
     }
 
     private <T> T pick(List<T> values) {

@@ -6,6 +6,7 @@ import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.FinalPosition;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -26,6 +27,9 @@ public final class CopyObservation {
     public boolean commitsWait;
     public String configuration = "";
     public String note = "";
+    public boolean catchingUp;
+    /// Is set together with the new run of a demotion, so that the log cannot choose a successor without it.
+    public Optional<FinalPosition> end = Optional.empty();
     public Optional<CopyStatus.Primary> primary = Optional.empty();
 
     /// Begins with a letter, so that servers take it as a name.
@@ -46,6 +50,7 @@ public final class CopyObservation {
         primary = Optional.empty();
         backlogBytes = 0;
         commitsWait = false;
+        catchingUp = false;
         note = "";
     }
 
@@ -59,7 +64,8 @@ public final class CopyObservation {
 
     public CopyStatus status() {
         return new CopyStatus(run, phase, dataId, position, offer, shortened(trouble),
-                new CopyReport.Details(port, backlogBytes, commitsWait, configuration, shortened(note)), primary);
+                new CopyReport.Details(port, backlogBytes, commitsWait, configuration, shortened(note), catchingUp, end),
+                primary);
     }
 
     private static String shortened(String text) {

@@ -5,12 +5,15 @@ import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.DurableFile;
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.FinalPosition;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Runs one copy of a PostgreSQL database through its stages, and holds what they share.
 public final class PgDriver implements CopyDriver {
@@ -24,6 +27,7 @@ public final class PgDriver implements CopyDriver {
     private Optional<PgRole> role = Optional.empty();
     private Optional<PgServer> server = Optional.empty();
     private Optional<PgHealth> health = Optional.empty();
+    private OptionalLong unreportedTerm = OptionalLong.empty();
 
     /// @param wake causes the next step at once
     public PgDriver(PgLayout layout, String node, CopyObservation seen, Runnable wake)
@@ -144,6 +148,13 @@ public final class PgDriver implements CopyDriver {
 
     /// Shuts the server down, and kills it after the time limit. The next stage has a new run.
     long shutDown(long limitMillis, long now, PgStage next) throws IOException, InterruptedException {
+        return shutDown(limitMillis, now, OptionalLong.empty(), next);
+    }
+
+    /// @param endingTerm of an asynchronous primary, which reports its final position
+    long shutDown(long limitMillis, long now, OptionalLong endingTerm, PgStage next)
+            throws IOException, InterruptedException {
+        unreportedTerm = endingTerm;
         endChecks();
         seen.offer = Optional.empty();
         seen.primary = Optional.empty();
@@ -154,12 +165,29 @@ public final class PgDriver implements CopyDriver {
             }
             stopping.kill();
             server = Optional.empty();
+            noteFinalPosition();
             seen.run = CopyObservation.randomId();
             seen.enter(CopyReport.Phase.STARTING);
             return enter(next);
         });
         stopping.shutDown();
         return 0;
+    }
+
+    /// The checkpoint of a shutdown is the last record, so a standby that has a part of it has every commit.
+    private void noteFinalPosition() throws InterruptedException {
+        if (unreportedTerm.isEmpty()) {
+            return;
+        }
+        long term = unreportedTerm.getAsLong();
+        unreportedTerm = OptionalLong.empty();
+        seen.end = Optional.of(FinalPosition.unknown(term));
+        try {
+            layout.shutdownCheckpoint().ifPresent(start -> seen.end = Optional
+                    .of(new FinalPosition(new CopyPosition(term, start + 1), FinalPosition.Persistence.ALWAYS)));
+        } catch (IOException e) {
+            System.err.println("fci-copy: the final position is unknown: " + e.getMessage());
+        }
     }
 
     private void endChecks() throws InterruptedException {
@@ -176,6 +204,7 @@ public final class PgDriver implements CopyDriver {
         if (server.isPresent()) {
             server().shutDown();
             server().process.awaitExit();
+            noteFinalPosition();
         }
         if (data.isPresent() && data().id().isPresent()) {
             PgServer.removeSlots(layout.data());

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 ///
 /// @param walLimitBytes 0: a fifth of the volume
 public record PgLayout(Path data, Path bin, Path config, long walLimitBytes) {
+    private static final Pattern LOCATION = Pattern.compile("([0-9A-F]{1,8})/([0-9A-F]{1,8})");
     static final Duration TOOL_TIMEOUT = Duration.ofSeconds(30);
 
     public static PgLayout of(List<String> arguments) {
@@ -63,6 +65,15 @@ public record PgLayout(Path data, Path bin, Path config, long walLimitBytes) {
                 .filter(parts -> parts.length == 2)
                 .forEach(parts -> fields.put(parts[0], parts[1].strip()));
         return fields;
+    }
+
+    /// Where the last record of a primary begins; empty unless it has shut down in order.
+    OptionalLong shutdownCheckpoint() throws IOException, InterruptedException {
+        var control = control();
+        var location = LOCATION.matcher(control.getOrDefault("Latest checkpoint location", ""));
+        return "shut down".equals(control.get("Database cluster state")) && location.matches()
+                ? OptionalLong.of(Long.parseLong(location.group(1), 16) << 32 | Long.parseLong(location.group(2), 16))
+                : OptionalLong.empty();
     }
 
     long walLimitMegabytes() throws IOException {

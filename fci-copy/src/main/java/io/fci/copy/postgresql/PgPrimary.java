@@ -1,14 +1,15 @@
 package io.fci.copy.postgresql;
 
+import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.BackgroundJob;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.CopyPosition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,6 +37,7 @@ final class PgPrimary implements PgStage {
     private final PgWaitSet set;
     private Optional<BackgroundJob<Boolean>> checkpoint = Optional.empty();
     private long changedAt;
+    private OptionalLong asynchronousTerm;
 
     PgPrimary(PgDriver driver, CopyGoal.Lead first, CopyPosition fork) {
         this.driver = driver;
@@ -43,13 +45,20 @@ final class PgPrimary implements PgStage {
         this.firstVersion = first.set().version();
         this.fork = fork;
         this.set = new PgWaitSet(driver);
+        this.asynchronousTerm = termIfAsynchronous(first);
         driver.beginChecks();
     }
 
+    private static OptionalLong termIfAsynchronous(CopyGoal.Lead lead) {
+        return lead.set().asynchronous() ? OptionalLong.of(lead.term()) : OptionalLong.empty();
+    }
+
     /// PostgreSQL becomes a standby only by a restart.
-    static long demote(PgDriver driver, long now) throws IOException, InterruptedException {
+    ///
+    /// @param endingTerm present if its successor has to reach its final position
+    static long demote(PgDriver driver, OptionalLong endingTerm, long now) throws IOException, InterruptedException {
         var since = new AtomicLong(-1);
-        return driver.shutDown(SHUTDOWN_MILLIS, now, (_, later) -> {
+        return driver.shutDown(SHUTDOWN_MILLIS, now, endingTerm, (_, later) -> {
             since.compareAndSet(-1, later);
             return later - since.get() >= RESTART_DELAY_MILLIS
                     ? driver.enter(driver::open)
@@ -61,8 +70,9 @@ final class PgPrimary implements PgStage {
     public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
         var lead = driver.seen.lead(goal).filter(each -> each.epoch() == epoch);
         if (lead.isEmpty()) {
-            return demote(driver, now);
+            return demote(driver, asynchronousTerm, now);
         }
+        asynchronousTerm = termIfAsynchronous(lead.get());
         driver.health().lead(lead.get());
         if (lead.get().set().version() == firstVersion) {
             // No copy follows until the log has the fork, and that changes the set.

@@ -6,6 +6,7 @@ import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import java.io.IOException;
+import java.util.OptionalLong;
 
 /// Turns a standby into the primary of a term. No commit returns yet, because the server still waits for nobody.
 final class PgPromotion implements PgStage {
@@ -30,7 +31,7 @@ final class PgPromotion implements PgStage {
         var server = driver.server();
         server.process.requireAlive();
         if (driver.seen.lead(goal).filter(each -> each.epoch() == lead.epoch()).isEmpty()) {
-            return PgPrimary.demote(driver, now);
+            return PgPrimary.demote(driver, OptionalLong.empty(), now);
         }
         if (requestedAt < 0) {
             request(now);

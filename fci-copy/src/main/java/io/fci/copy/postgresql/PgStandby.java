@@ -81,6 +81,7 @@ final class PgStandby implements PgStage {
             driver.server().configure(PgConfig.Managed.SEALED, now);
         }
         boolean configured = observe(now);
+        seen.catchingUp = wanted.isPresent() && (upstream.isEmpty() || row.receiver().isEmpty() || !problem.isEmpty());
         if (row.paused() && now - askedAt >= DIAGNOSIS_MILLIS) {
             askedAt = now;
             if (driver.server().config.needsRestart()) {

@@ -1,6 +1,7 @@
 package io.fci.copy.program;
 
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.FinalPosition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,11 @@ interface DriverVerbs {
     void promote(long term) throws IOException, InterruptedException;
 
     void demote() throws IOException, InterruptedException;
+
+    /// A program's position after a restart shows whether it has kept its data.
+    default FinalPosition.Persistence persistence() throws IOException {
+        return FinalPosition.Persistence.AT_STOP;
+    }
 
     void waitFor(List<String> dataIds) throws IOException, InterruptedException;
 }

@@ -4,6 +4,7 @@ import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.DurableFile;
 import io.fci.core.command.Command.Report;
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.FinalPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,6 @@ import java.util.function.LongSupplier;
 final class RedisVerbs implements DriverVerbs {
     /// Redis has no replica without a master, so a sealed copy has one that refuses every connection.
     private static final List<String> NOBODY = List.of("127.0.0.1", "1");
-    private static final String DRAIN_MILLIS = "1000";
 
     private final Path socket = Files.createTempDirectory("fci-redis").resolve("socket");
     private final RedisClient redis = new RedisClient(socket);
@@ -116,16 +116,19 @@ final class RedisVerbs implements DriverVerbs {
         redis.call("REPLICAOF", "NO", "ONE");
     }
 
-    /// The address is gone by now, so a planned move loses nothing once the replicas have caught up.
     @Override
-    public void demote() throws IOException {
-        var info = redis.info();
-        if ("master".equals(info.get("role"))) {
-            // WAIT covers what the same connection has written.
-            redis.pipeline(RedisClient.TIMEOUT, List.of(List.of("PUBLISH", "fci", ""),
-                    List.of("WAIT", info.getOrDefault("connected_slaves", "0"), DRAIN_MILLIS)));
+    public void demote() throws IOException, InterruptedException {
+        try (var _ = RedisWritePause.afterReplicasHaveCaughtUp(redis, monotonicNanos)) {
+            follow(Optional.empty());
         }
-        follow(Optional.empty());
+    }
+
+    @Override
+    public FinalPosition.Persistence persistence() throws IOException {
+        if (redis.setting("appendonly").equals("yes")) {
+            return FinalPosition.Persistence.ALWAYS;
+        }
+        return redis.setting("save").isEmpty() ? FinalPosition.Persistence.NONE : FinalPosition.Persistence.AT_STOP;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.FinalPosition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,7 @@ public final class VerbDriver implements CopyDriver {
     private Optional<CopyGoal.Follow> stale = Optional.empty();
     private boolean answered;
     private boolean promoted;
+    private boolean asynchronous;
     private Optional<CopyPosition> fork = Optional.empty();
     private boolean acknowledged;
     /// Of the last primary that this process has been, or has received from.
@@ -146,6 +148,8 @@ public final class VerbDriver implements CopyDriver {
                 : promoted
                         ? CopyReport.Phase.PRIMARY
                         : seen.dataId.isEmpty() ? CopyReport.Phase.EMPTY : CopyReport.Phase.STANDBY);
+        seen.catchingUp = seen.phase == CopyReport.Phase.STANDBY && task instanceof CopyGoal.Follow
+                && (detached || !problem.isEmpty());
         seen.note = problem.isEmpty() && (detached || rebuilding && !report.connected())
                 ? "it does not stream from the primary; if this lasts, see the server's log"
                 : verbs.rebuildProblem().filter(_ -> rebuilding).orElse(problem);
@@ -171,12 +175,7 @@ public final class VerbDriver implements CopyDriver {
 
     private Optional<Callable<Runnable>> next(CopyGoal goal, CopyGoal.Task task) {
         if (promoted && !(task instanceof CopyGoal.Lead)) {
-            return verb(verbs::demote, () -> {
-                promoted = false;
-                acknowledged = false;
-                fork = Optional.empty();
-                seen.run = CopyObservation.randomId();
-            });
+            return demote();
         }
         if (goal.adopt() && seen.dataId.isEmpty()) {
             return verb(verbs::adopt, () -> {});
@@ -192,11 +191,32 @@ public final class VerbDriver implements CopyDriver {
         return task instanceof CopyGoal.Lead lead ? lead(lead) : follow(task);
     }
 
+    private Optional<Callable<Runnable>> demote() {
+        long ending = term;
+        boolean needsEnd = asynchronous;
+        achieved = Optional.empty();
+        return Optional.of(() -> {
+            verbs.demote();
+            var end = needsEnd
+                    ? Optional.of(
+                            new FinalPosition(new CopyPosition(ending, verbs.status().offset()), verbs.persistence()))
+                    : Optional.<FinalPosition>empty();
+            return () -> {
+                promoted = false;
+                acknowledged = false;
+                fork = Optional.empty();
+                seen.run = CopyObservation.randomId();
+                seen.end = end;
+            };
+        });
+    }
+
     /// The set comes first, so that no commit of the new primary returns without it.
     private Optional<Callable<Runnable>> lead(CopyGoal.Lead lead) {
         boolean promotes = !promoted;
         promoted = true;
         term = lead.term();
+        asynchronous = lead.set().asynchronous();
         achieved = achieved.filter(CopyGoal.Lead.class::isInstance);
         return Optional.of(() -> {
             if (!lead.set().asynchronous()) {

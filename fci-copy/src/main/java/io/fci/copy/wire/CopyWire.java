@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.FinalPosition;
 import io.fci.core.state.Replication;
 import java.io.EOFException;
 import java.io.IOException;
@@ -97,6 +98,11 @@ public final class CopyWire {
                 .putPosition("position", status.position()).put("trouble", status.trouble()).put("port", details.port())
                 .put("backlog", details.backlogBytes()).put("waiting", details.commitsWait())
                 .put("configuration", details.configuration()).put("note", details.note());
+        if (details.catchingUp()) {
+            out.put("catching_up", true);
+        }
+        details.end().ifPresent(
+                end -> out.putPosition("end", end.position()).put("persistence", end.persistence().name()));
         status.offer()
                 .ifPresent(offer -> out.putPosition("offer", offer.position()).put("highest", offer.highestTerm()));
         status.primary().ifPresent(primary -> {
@@ -118,8 +124,15 @@ public final class CopyWire {
                                 : Optional.empty(),
                         in.text("trouble"),
                         new CopyReport.Details((int) in.number("port"), in.number("backlog"), in.flag("waiting"),
-                                in.text("configuration"), in.text("note")),
+                                in.text("configuration"), in.text("note"), in.flag("catching_up"), end(in)),
                         in.has("epoch") ? Optional.of(primary(in)) : Optional.empty()));
+    }
+
+    private static Optional<FinalPosition> end(WireFields in) {
+        return in.has("end")
+                ? Optional.of(new FinalPosition(in.position("end"),
+                        FinalPosition.Persistence.valueOf(in.text("persistence"))))
+                : Optional.empty();
     }
 
     private static CopyStatus.Primary primary(WireFields in) {

@@ -32,7 +32,11 @@ final class PgGroup extends CopyGroup {
     private int lastRow;
 
     PgGroup() {
-        super(false);
+        this(false);
+    }
+
+    PgGroup(boolean asynchronous) {
+        super(asynchronous);
     }
 
     static PgLayout layout(TestCopy copy) {

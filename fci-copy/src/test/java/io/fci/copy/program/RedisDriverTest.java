@@ -5,10 +5,12 @@ import static io.fci.core.state.CopyReport.Phase.STANDBY;
 import static io.fci.core.state.CopyReport.Phase.STARTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.testing.Await;
 import io.fci.copy.testing.Installation;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
+import io.fci.core.state.FinalPosition.Persistence;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -155,7 +157,45 @@ class RedisDriverTest {
         n2.crash();
         group.attach(n2.start());
         assertThat(n2.statuses()).filteredOn(status -> status.phase() == STANDBY).isNotEmpty().allSatisfy(
-                status -> assertThat(status.details().note().isEmpty()).isEqualTo(status.position().term() > 0));
+                status -> assertThat(status.details().note().isEmpty()).isEqualTo(status.position().term() > 0)
+                        .isNotEqualTo(status.details().catchingUp()));
+    }
+
+    @Test
+    void aDemotionUnderWritesLeavesOnlyAStreamingStandbyAtTheFinalPosition() throws Exception {
+        var n3 = group.addCopy();
+        group.start(n1, "first");
+        group.attach(n2.start());
+        group.attach(n3.start());
+        n3.seal();
+        var writer = new BackgroundJob<>(() -> Installation.attempt("redis-cli", "-e", "-h", n1.address, "-p",
+                group.port(), "-r", "-1", "INCR", "count"), () -> {});
+        try {
+            Await.until("the writer runs", () -> group.keys(n2).contains("count"));
+            var end = n1.seal().details().end().orElseThrow();
+            assertThat(end.isReachedBy(n2.seal().offer().orElseThrow())).isTrue();
+            assertThat(end.isReachedBy(n3.seal().offer().orElseThrow())).isFalse();
+            assertThat(group.call(n2, "GET", "count")).isEqualTo(group.call(n1, "GET", "count"));
+            assertThat(group.call(n1, "SET", "late", "")).startsWith("READONLY");
+        } finally {
+            writer.cancel();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SNAPSHOTS, AT_STOP", "APPEND_ONLY, ALWAYS", "NONE, NONE"})
+    void aFormerPrimarySaysWhetherItKeepsItsDataThroughAStop(RedisGroup.Persistence setting, Persistence expected)
+            throws Exception {
+        group.use(setting, n1);
+        group.start(n1, "first");
+        group.attach(n2.start());
+        group.put(n1, "last");
+        var end = n1.seal().details().end().orElseThrow();
+        assertThat(end.persistence()).isEqualTo(expected);
+        n1.stop();
+        long offset = n1.start().seal().offer().orElseThrow().position().offset();
+        assertThat(group.keys(n1).contains("last")).isEqualTo(expected != Persistence.NONE);
+        assertThat(expected != Persistence.AT_STOP || offset == end.position().offset()).as("offset " + offset).isTrue();
     }
 
     @Test

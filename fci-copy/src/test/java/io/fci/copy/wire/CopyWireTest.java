@@ -29,6 +29,13 @@ class CopyWireTest {
     }
 
     @Test
+    void aFinalPositionAndALagAreRead() throws IOException {
+        var line = PRIMARY.replace("&epoch", "&catching_up=true&end_term=2&end=40&persistence=AT_STOP&epoch")
+                .replace('&', ' ');
+        assertThat(CopyWire.encode(CopyWire.status(line))).isEqualTo(line);
+    }
+
+    @Test
     void aDamagedLineIsReadOrRefusedButNeverCrashesItsReader() {
         var line = PRIMARY.replace('&', ' ');
         for (int at = 0; at < line.length(); at++) {

@@ -572,7 +572,14 @@ public sealed interface Command {
     ///
     /// @param secret becomes the group's if that has none yet, because rules cannot draw random numbers
     record ReportCopy(GroupName group, NodeName node, CopyReport report,
-            Replication.Secret secret) implements OfCopies {}
+            Replication.Secret secret) implements OfCopies {
+        @Override
+        public Optional<Feature> needs() {
+            return Optional.of(report.details().catchingUp() || report.details().end().isPresent()
+                    ? Feature.LOSSLESS_SWITCHOVERS
+                    : Feature.COPIES);
+        }
+    }
 
     /// The owner has promoted its copy, and replaces the set. New members are joining.
     ///

@@ -7,6 +7,7 @@ import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
@@ -51,7 +52,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
         boolean owns = group.owner().filter(owner -> owner.node().equals(node)).isPresent();
         var condition = ofProcess(state, child);
         if (condition == Condition.ONLINE && group.spec().role().isPresent()) {
-            condition = report.map(each -> ofData(group, copy, each)).orElse(Condition.STARTING);
+            condition = report.map(each -> ofData(state, group, copy, each)).orElse(Condition.STARTING);
         }
         var details = Stream.of(
                 state.nodes().get(node).quiet().filter(_ -> isUnknown(state, child)),
@@ -104,7 +105,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
         return GroupStates.shown(state, child) != GroupStates.of(child);
     }
 
-    private static Condition ofData(Group group, Copy copy, CopyReport report) {
+    private static Condition ofData(State state, Group group, Copy copy, CopyReport report) {
         return switch (report.phase()) {
             case EMPTY -> copy.isKept() ? Condition.KEPT : Condition.EMPTY;
             case STARTING -> Condition.STARTING;
@@ -116,13 +117,20 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                     yield Condition.KEPT;
                 }
                 if (CopyStates.policy(group).asynchronous()) {
-                    yield report.details().note().isEmpty() ? Condition.ONLINE : Condition.CATCHING_UP;
+                    yield isCatchingUp(state, group, report) ? Condition.CATCHING_UP : Condition.ONLINE;
                 }
                 yield !copy.dataId().equals(report.dataId())
                         ? Condition.CATCHING_UP
                         : copy.isInSync() ? Condition.IN_SYNC : Condition.JOINING;
             }
         };
+    }
+
+    /// Older levels and older copies have only the note. PostgreSQL also has notes while it streams.
+    private static boolean isCatchingUp(State state, Group group, CopyReport report) {
+        return report.details().catchingUp() || (!report.details().note().isEmpty()
+                && (!CopyStates.keepsLastWrites(state, group)
+                        || group.spec().replicated().orElseThrow().engine() instanceof Replicated.Driven));
     }
 
     private static boolean differs(State state, Group group, Optional<CopyReport> report) {

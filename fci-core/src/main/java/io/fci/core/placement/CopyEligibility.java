@@ -3,14 +3,12 @@ package io.fci.core.placement;
 import io.fci.core.placement.Finding.Rule;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyReport;
-import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
-import io.fci.core.state.Replicated;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
@@ -32,6 +30,10 @@ public final class CopyEligibility {
         if (!owns && lagsBehindWorkingPrimary(state, group, node.name())) {
             return Optional.of(new Finding(Rule.COPY_STARTING, MessageCode.HAS_LAGGING_COPY.of(), ""));
         }
+        var switchover = Switchover.finding(state, group, node.name());
+        if (switchover.isPresent()) {
+            return switchover;
+        }
         if (!ChildGroups.isExpected(state, child) || child.desired() == Group.Desired.OFFLINE
                 || CopyStates.isIn(state, group, node.name(), CopyReport.Phase.STANDBY)
                 || (owns && CopyStates.isIn(state, group, node.name(), CopyReport.Phase.PRIMARY))) {
@@ -46,12 +48,9 @@ public final class CopyEligibility {
 
     /// Such a copy is better than none once the primary has failed, but no planned change may lose writes to it.
     private static boolean lagsBehindWorkingPrimary(State state, Group group, NodeName node) {
-        return Feature.MOVES_TO_STREAMING_COPIES.isIn(state) && CopyStates.policy(group).asynchronous()
-        // PostgreSQL's standbys also have notes while they stream.
-                && group.spec().replicated().orElseThrow().engine() instanceof Replicated.Driven
+        return CopyStates.keepsLastWrites(state, group) && CopyStates.isCatchingUp(state, group, node)
                 && group.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run
                         && CopyStates.isIn(state, group, owner.node(), CopyReport.Phase.PRIMARY)).isPresent()
-                && CopyStates.report(state, group, node).filter(CopyReport::isCatchingUp).isPresent()
                 && RequirementResults.ownerQualifies(state, group);
     }
 

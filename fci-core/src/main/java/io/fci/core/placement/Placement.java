@@ -80,7 +80,7 @@ public final class Placement {
 
     /// A primary that no longer serves may be replaced by a copy that lags behind it.
     private static State withoutPrimary(State state, GroupName group, NodeName owner) {
-        return Feature.MOVES_TO_STREAMING_COPIES.isIn(state) ? withoutCopy(state, group, owner) : state;
+        return Feature.LOSSLESS_SWITCHOVERS.isIn(state) ? withoutCopy(state, group, owner) : state;
     }
 
     private static List<NodeName> successors(State state, GroupName group, GroupSpec spec, NodeName owner,

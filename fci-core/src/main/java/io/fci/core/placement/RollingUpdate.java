@@ -5,6 +5,7 @@ import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
@@ -19,6 +20,7 @@ import java.util.Optional;
 public final class RollingUpdate {
     /// A process without a health check is online as soon as it runs, even if it is about to exit.
     private static final long STABLE_MILLIS = 3_000;
+    private static final long RETRY_MILLIS = 60_000;
     private static final long NEVER = Long.MAX_VALUE;
 
     private RollingUpdate() {}
@@ -59,7 +61,7 @@ public final class RollingUpdate {
                         .thenComparing(
                                 child -> LocalRequirements.dependants(state, child).stream()
                                         .anyMatch(RollingUpdate::stays)))
-                        .flatMap(child -> step(state, child, due));
+                        .flatMap(child -> step(state, parent, child, due));
     }
 
     /// A child that has never run on its node proves nothing about the new definition.
@@ -75,16 +77,29 @@ public final class RollingUpdate {
         boolean restarting = parent.owner().filter(owner -> !owner.node().equals(ChildGroups.nodeOf(child))).isPresent()
                 && !CopyStates.isIn(state, parent, ChildGroups.nodeOf(child), CopyReport.Phase.STANDBY);
         return GroupStates.of(state, child) != GroupState.ONLINE || catchingUp || restarting
+                || CopyStates.isCatchingUp(state, parent, ChildGroups.nodeOf(child))
                 ? NEVER
                 : child.resources().values().stream().mapToLong(ResourceState::since).max().orElse(0) + STABLE_MILLIS;
     }
 
-    private static Optional<Step> step(State state, Group child, long due) {
+    private static Optional<Step> step(State state, Group parent, Group child, long due) {
         var dependants = LocalRequirements.dependants(state, child);
         return dependants.stream().allMatch(RollingUpdate::stays)
-                ? Optional.of(new Step(due, child,
+                && !Switchover.needsCopy(state, parent, state.nodes().get(ChildGroups.nodeOf(child)))
+                ? Optional.of(new Step(Math.max(due, retryAt(state, parent, child)), child,
                         dependants.stream().filter(group -> target(state, group).isPresent()).findFirst()))
                 : Optional.empty();
+    }
+
+    /// A primary returns if no standby has its last writes, and each attempt to move it is an outage.
+    private static long retryAt(State state, Group parent, Group child) {
+        var node = Optional.of(ChildGroups.nodeOf(child));
+        return CopyStates.keepsLastWrites(state, parent) && parent.owner().map(Ownership.Owned::node).equals(node)
+                ? state.operation(parent.operation().orElse(-1))
+                        .filter(last -> last.kind() == Operation.Kind.MOVE && last.route().from().equals(node)
+                                && last.cause() == Operation.Cause.CONFIG_CHANGED)
+                        .map(last -> last.course().started().clusterTime() + RETRY_MILLIS).orElse(0L)
+                : 0;
     }
 
     private static boolean stays(Group group) {

@@ -1,5 +1,6 @@
 package io.fci.core.placement;
 
+import io.fci.core.state.CopyReport;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupTable;
@@ -11,6 +12,7 @@ import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.PauseState.Paused;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -61,7 +63,7 @@ public final class Shutdown {
         if (stopped.isEmpty()) {
             return Next.STOP;
         }
-        return isReleasing(state, self) && stopped.getAsLong() < UNDECIDED_MILLIS || isNeeded(state, self)
+        return (isReleasing(state, self) || isDemoting(state, self)) && stopped.getAsLong() < UNDECIDED_MILLIS || isNeeded(state, self)
                 ? Next.WAIT
                 : Next.END;
     }
@@ -93,6 +95,12 @@ public final class Shutdown {
     private static boolean isReleasing(State state, NodeName self) {
         return state.groups().values().stream().flatMap(group -> group.owner().stream())
                 .anyMatch(owned -> owned.node().equals(self) && owned.intent() instanceof Intent.Stop);
+    }
+
+    /// The log still needs the final position of an asynchronous primary.
+    private static boolean isDemoting(State state, NodeName self) {
+        return state.groups().parents().anyMatch(group -> CopyStates.keepsLastWrites(state, group)
+                && CopyStates.isIn(state, group, self, CopyReport.Phase.PRIMARY));
     }
 
     /// Another node is still stopping its groups, and would lose its lease without this one.

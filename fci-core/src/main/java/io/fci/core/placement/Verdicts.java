@@ -40,16 +40,17 @@ public final class Verdicts {
             findings.add(new Finding(Rule.NOT_POSSIBLE_OWNER,
                     MessageCode.NOT_POSSIBLE_OWNER.of(join(spec.possibleNodes())), ""));
         }
-        node.pauseState().paused().ifPresent(paused -> findings.add(new Finding(Rule.PAUSED,
-                MessageCode.IS_PAUSED.of(paused.words()),
-                Shutdown.isMarked(state, node) ? "" : "fci resume " + node.name())));
+        var stored = state.group(group);
+        node.pauseState().paused()
+                .filter(_ -> stored.filter(its -> Switchover.overridesPause(state, its, node)).isEmpty())
+                .ifPresent(paused -> findings.add(new Finding(Rule.PAUSED, MessageCode.IS_PAUSED.of(paused.words()),
+                        Shutdown.isMarked(state, node) ? "" : "fci resume " + node.name())));
         life(node).ifPresent(findings::add);
         silence(node).ifPresent(words -> findings.add(new Finding(Rule.DOES_NOT_REPORT, words, "")));
         Foreign.cause(state, node, spec).ifPresent(words -> findings.add(new Finding(Rule.NO_NETWORK, words, "")));
         if (spec.hasTunnels() && node.isUp() && !node.tunnels()) {
             findings.add(new Finding(Rule.NO_TUNNEL, MessageCode.NO_TUNNELS.of(), ""));
         }
-        var stored = state.group(group);
         stored.flatMap(its -> ProbeResults.obstacle(state, its))
                 .ifPresent(cause -> findings.add(new Finding(Rule.ACTIVE_OUTSIDE_GROUP,
                         MessageCode.ACTIVE_ELSEWHERE.of(cause), "")));

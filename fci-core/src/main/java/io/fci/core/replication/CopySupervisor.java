@@ -94,7 +94,7 @@ public final class CopySupervisor {
             return Optional.empty();
         }
         var known = CopyStates.report(state, group, self);
-        var next = report(group, child.get().owner().orElseThrow().epoch(), resource.get().attempt(), known, now);
+        var next = report(state, group, child.get().owner().orElseThrow().epoch(), resource.get().attempt(), known, now);
         return known.equals(Optional.of(next))
                 ? Optional.empty()
                 : Optional.of(new Command.ReportCopy(group.name(), self, next,
@@ -108,7 +108,7 @@ public final class CopySupervisor {
         notedAt = now;
     }
 
-    private CopyReport report(Group group, long epoch, int attempt, Optional<CopyReport> known, long now) {
+    private CopyReport report(State state, Group group, long epoch, int attempt, Optional<CopyReport> known, long now) {
         var current = status.orElseThrow();
         var details = current.details();
         var settled = known.filter(last -> last.phase() == current.phase() && now - notedAt < NOTE_INTERVAL_MILLIS)
@@ -119,13 +119,17 @@ public final class CopySupervisor {
                         .orElse(details.backlogBytes() >> 20 << 20);
         var note = current.trouble().isEmpty() ? details.note() : current.trouble();
         var shown = note.length() > CopyReport.MAX_TEXT ? Names.beginning(note, CopyReport.MAX_TEXT) : note;
+        boolean asynchronous = CopyStates.keepsLastWrites(state, group);
         // A standby that streams again is reported at once, because moves wait for that.
         boolean recovered = current.phase() == Phase.STANDBY && note.isEmpty();
         return new CopyReport(epoch, attempt, current.run(), current.phase(), current.dataId(), current.offer(),
                 new CopyReport.Details(details.port(), backlog,
                         planner.stalledMillis() >= CopyStates.policy(group).standbyTimeoutMillis(),
                         details.configuration(),
-                        settled.filter(_ -> !recovered).map(CopyReport.Details::note).orElse(shown)));
+                        settled.filter(_ -> !recovered).map(CopyReport.Details::note).orElse(shown),
+                        asynchronous && details.catchingUp() && settled.map(CopyReport.Details::catchingUp).orElse(true),
+                        details.end().filter(
+                                end -> asynchronous && end.position().term() == group.replication().term().number())));
     }
 
     /// Why the copy's processes have to be killed; empty if they work.

@@ -1,6 +1,7 @@
 package io.fci.core.rules;
 
 import io.fci.core.placement.LocalRequirements;
+import io.fci.core.placement.Switchover;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Event;
 import io.fci.core.state.EventCode;
@@ -30,6 +31,9 @@ final class ChildDrain {
         if (!LocalRequirements.dependants(state, child).isEmpty()) {
             // The drain reports those groups.
             return false;
+        }
+        if (Switchover.needsCopy(state, parent, state.nodes().get(node))) {
+            return true;
         }
         boolean hasPrimary = parent.owner().isPresent();
         boolean awaitsPrimary = !hasPrimary && parent.desired() == Group.Desired.ONLINE

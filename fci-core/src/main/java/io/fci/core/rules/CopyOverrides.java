@@ -7,6 +7,7 @@ import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
 import io.fci.core.command.Command;
 import io.fci.core.placement.CopyEligibility;
 import io.fci.core.placement.Finding;
+import io.fci.core.placement.Switchover;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Copy;
@@ -37,8 +38,10 @@ final class CopyOverrides {
         if (group.owner().filter(owner -> owner.node().equals(node)).isPresent()) {
             return;
         }
+        // A copy that never reports its position must not keep the operator from choosing another one.
+        boolean awaitsLastWrites = Switchover.required(state, group).isPresent();
         if (!(group.ownership() instanceof Ownership.Unowned) || group.desired() == Group.Desired.OFFLINE
-                || !group.replication().isAdopted() || CopyEligibility.anyComplete(state, group)) {
+                || !group.replication().isAdopted() || (CopyEligibility.anyComplete(state, group) && !awaitsLastWrites)) {
             throw Refused.because(OPERATION_IN_PROGRESS,
                     "group '" + group.name() + "' is not waiting for a complete copy,"
                             + " so no data needs to be given up; see 'fci explain " + group.name() + "'",
@@ -46,14 +49,15 @@ final class CopyOverrides {
         }
         var report = CopyStates.report(state, group, node).filter(each -> each.phase() == CopyReport.Phase.STANDBY
                 && !each.dataId().isEmpty() && Verdicts.of(state, state.nodes().get(node), group.name(), group.spec())
-                        .isEligibleExcept(Finding.Rule.NO_COMPLETE_COPY))
+                        .isEligibleExcept(Finding.Rule.NO_COMPLETE_COPY, Finding.Rule.COPY_STARTING))
                 .orElseThrow(() -> Refused.because(NODE_NOT_ELIGIBLE,
                         "node '" + node + "' has no running copy of group '"
                                 + group.name() + "' that it could promote; see 'fci status " + group.name()
                                 + "'. To start from restored data, delete the group and create it again with"
                                 + " --data-from",
                         "node", node.value()));
-        var next = group.replication().withVersion(turn.revision());
+        var next = group.replication().withVersion(turn.revision())
+                .withTerm(group.replication().term().withEnd(Optional.empty()));
         for (var other : Stream
                 .concat(ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf),
                         next.members().keySet().stream())

@@ -80,7 +80,7 @@ public final class CopyRules {
                     .withVersion(turn.revision());
             event(turn, Severity.INFO, EventCode.COPY_IN_SYNC, group, c.node(), MessageCode.COPY_ADOPTED);
         }
-        turn.put(group.withReplication(next));
+        turn.put(group.withReplication(next.withTerm(SwitchoverRules.reported(turn, group, c.node(), report))));
         if ((report.phase() == Phase.REWINDING || report.phase() == Phase.CLONING)
                 && before.report().filter(last -> last.phase() == report.phase()).isEmpty()) {
             event(turn, Severity.INFO, EventCode.COPY_REBUILDING, group, c.node(),
@@ -156,8 +156,7 @@ public final class CopyRules {
             turn.event(Severity.WARNING, EventCode.TERM_SKIPPED, group, Optional.of(c.node()),
                     MessageCode.TERM_SKIPPED.of(group.name(), c.fork().term(), term.number()));
         }
-        return replication
-                .withTerm(new Replication.Term(term.number(), term.run(), Optional.of(c.fork()), Optional.empty()));
+        return replication.withTerm(term.promotedAt(c.fork()));
     }
 
     private static Message dropReason(State state, Group group, NodeName node) {
@@ -245,7 +244,7 @@ public final class CopyRules {
         return group.withReplication(
                 next.with(node, next.copy(node).as(Membership.IN_SYNC, report.dataId()).withDiscard(Optional.empty()))
                         .withVersion(turn.revision())
-                        .withTerm(new Replication.Term(highest + 1, report.run(), Optional.empty(), Optional.empty())));
+                        .withTerm(Replication.Term.of(highest + 1, report.run())));
     }
 
     /// A demoted or restarted primary needs a new epoch, even on the same node. This takes nothing from the failover
@@ -255,8 +254,7 @@ public final class CopyRules {
         var term = group.replication().term();
         var avoid = Optional.of(owner.node()).filter(node -> group.replication().copy(node).report()
                 .filter(report -> report.details().commitsWait()).isPresent());
-        var next = Operations.begin(turn, group.withReplication(group.replication()
-                .withTerm(new Replication.Term(term.number(), term.run(), term.fork(), avoid))),
+        var next = Operations.begin(turn, group.withReplication(group.replication().withTerm(term.withAvoid(avoid))),
                 Operation.Kind.FAILOVER,
                 Operation.Cause.RESOURCE_FAILED, MessageCode.FAILED_ON.of(role, owner.node(), why),
                 OptionalLong.of(turn.now()));
@@ -313,7 +311,7 @@ public final class CopyRules {
 
     /// The lost history may have dropped any member, and may have adopted the data.
     static Group recovered(Turn turn, Group group) {
-        var next = group.replication();
+        var next = group.replication().withTerm(group.replication().term().withEnd(Optional.empty()));
         for (var node : next.members().keySet()) {
             next = next.with(node, next.copy(node).dropped(MessageCode.COPY_AFTER_RECOVERY.of()));
         }

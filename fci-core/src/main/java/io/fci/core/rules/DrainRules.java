@@ -205,7 +205,10 @@ public final class DrainRules {
                 if (lock.isPresent()) {
                     stays.add(MessageCode.HELD_BY_LOCK.of(lock.get().getKey(), group.name(),
                             lock.get().getValue().words()));
-                } else if (target.isEmpty() && !drain.force()) {
+                } else if (SwitchoverRules.hasReturned(turn.state(), group, drain)
+                        && !Shutdown.isMarked(turn.state(), node)) {
+                    stays.add(MessageCode.NO_STANDBY_CAUGHT_UP.of(group.name()));
+                } else if (target.isEmpty() && (!drain.force() || SwitchoverRules.awaitsStandby(turn.state(), group, node))) {
                     stays.add(MessageCode.NO_DRAIN_TARGET.of(group.name(), Verdicts.obstacles(turn.state(),
                             group.name(), group.spec(), List.of(node.name()))));
                 } else {

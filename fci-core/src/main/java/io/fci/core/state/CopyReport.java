@@ -27,12 +27,14 @@ public record CopyReport(long epoch, int attempt, String run, Phase phase, Strin
     /// @param commitsWait a primary's commits have waited for longer than the standby timeout
     /// @param configuration a digest of the user's configuration files; may be empty
     /// @param note for operators
-    public record Details(int port, long backlogBytes, boolean commitsWait, String configuration, String note) {
+    /// @param catchingUp a standby does not stream from the primary
+    /// @param end of the last term in which this process was an asynchronous primary
+    public record Details(int port, long backlogBytes, boolean commitsWait, String configuration, String note,
+            boolean catchingUp, Optional<FinalPosition> end) {
         public static final Details NONE = new Details(0, 0, false, "", "");
-    }
 
-    /// Of a copy of Redis or a driver program: its note says why it does not stream from the primary.
-    public boolean isCatchingUp() {
-        return phase == Phase.STANDBY && !details.note().isEmpty();
+        public Details(int port, long backlogBytes, boolean commitsWait, String configuration, String note) {
+            this(port, backlogBytes, commitsWait, configuration, note, false, Optional.empty());
+        }
     }
 }

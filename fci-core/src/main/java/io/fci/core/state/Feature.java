@@ -152,8 +152,9 @@ public enum Feature {
     DRAINS_DURING_FAILOVER(5),
     /// Bringing a group online lifts the blocks that work outside the lease has put on its copies.
     UNBLOCKED_COPIES(5),
-    /// A working asynchronous primary of Redis or a driver program is not moved to a copy that does not stream.
-    MOVES_TO_STREAMING_COPIES(5),
+    /// A working asynchronous primary is not moved to a copy that does not stream, and its successor in a planned
+    /// change must have reached its [FinalPosition].
+    LOSSLESS_SWITCHOVERS(5),
     /// The last standby of an asynchronous group is not rebuilt while another one is.
     ONE_STANDBY_KEEPS_ITS_DATA(5),
     /// A move that interrupts a failover does not count the time for which the new primary has served.

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /// @param secret with which the copies authenticate to each other; no API shows it
 public record Replication(SortedMap<NodeName, Copy> copies, long version, Term term, Secret secret) {
     public static final Replication NONE = new Replication(Sorted.empty(), 0,
-            new Term(0, "", Optional.empty(), Optional.empty()), Secret.NONE);
+            Term.of(0, ""), Secret.NONE);
 
     public Replication {
         copies = Sorted.copyOf(copies);
@@ -22,7 +22,25 @@ public record Replication(SortedMap<NodeName, Copy> copies, long version, Term t
     /// @param run the only run of the owner's server that may be promoted in this term
     /// @param fork where the term begins; empty until the owner has promoted its copy
     /// @param avoid an owner whose commits were stuck, and that is therefore the last choice for the next term
-    public record Term(long number, String run, Optional<CopyPosition> fork, Optional<NodeName> avoid) {}
+    /// @param end where its primary stopped for a planned change
+    public record Term(long number, String run, Optional<CopyPosition> fork, Optional<NodeName> avoid,
+            Optional<FinalPosition> end) {
+        public static Term of(long number, String run) {
+            return new Term(number, run, Optional.empty(), Optional.empty(), Optional.empty());
+        }
+
+        public Term promotedAt(CopyPosition position) {
+            return new Term(number, run, Optional.of(position), Optional.empty(), end);
+        }
+
+        public Term withAvoid(Optional<NodeName> node) {
+            return new Term(number, run, fork, node, end);
+        }
+
+        public Term withEnd(Optional<FinalPosition> position) {
+            return new Term(number, run, fork, avoid, position);
+        }
+    }
 
     /// Keeps the value out of logs.
     public record Secret(String value) {

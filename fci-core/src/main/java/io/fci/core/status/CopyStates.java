@@ -2,6 +2,7 @@ package io.fci.core.status;
 
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
@@ -19,6 +20,17 @@ public final class CopyStates {
 
     public static Replicated.Policy policy(Group group) {
         return group.spec().replicated().orElseThrow().policy();
+    }
+
+    /// Whether planned changes of its primary depend on final positions. A synchronous group has its in-sync set.
+    public static boolean keepsLastWrites(State state, Group group) {
+        return Feature.LOSSLESS_SWITCHOVERS.isIn(state) && group.spec().role().isPresent()
+                && policy(group).asynchronous();
+    }
+
+    /// Whether it is an asynchronous standby that does not stream from the primary.
+    public static boolean isCatchingUp(State state, Group group, NodeName node) {
+        return report(state, group, node).filter(report -> report.details().catchingUp()).isPresent();
     }
 
     /// The size below which the set may not shrink.

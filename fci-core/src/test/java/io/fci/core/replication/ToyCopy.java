@@ -3,6 +3,8 @@ package io.fci.core.replication;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
+import io.fci.core.state.FinalPosition;
+import io.fci.core.state.FinalPosition.Persistence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +46,7 @@ final class ToyCopy {
     private Optional<CopyGoal.Follow> upstream = Optional.empty();
     private Optional<CopyGoal.Lead> lead = Optional.empty();
     private Optional<CopyGoal.WaitSet> set = Optional.empty();
+    private Optional<FinalPosition> end = Optional.empty();
     private long claimedVersion;
     private long term;
     private int fork;
@@ -61,6 +64,7 @@ final class ToyCopy {
         upstream = Optional.empty();
         lead = Optional.empty();
         set = Optional.empty();
+        end = Optional.empty();
         claimedVersion = 0;
         flushed.clear();
     }
@@ -79,7 +83,11 @@ final class ToyCopy {
         var order = Optional.of(goal.task()).filter(CopyGoal.Lead.class::isInstance).map(CopyGoal.Lead.class::cast)
                 .filter(each -> each.run().equals(run) && each.dataId().equals(dataId));
         if (lead.isPresent() ? order.isEmpty() : run.equals(goal.retiredRun())) {
+            var last = lead.isPresent()
+                    ? Optional.of(new FinalPosition(new CopyPosition(term, writes.size()), Persistence.AT_STOP))
+                    : end;
             start();
+            end = last;
         } else if (order.isPresent()) {
             lead(order.get());
         } else if (goal.adopt() && dataId.isEmpty()) {
@@ -172,7 +180,7 @@ final class ToyCopy {
         }
         return new CopyStatus(run, phase, dataId, position, Optional.of(new CopyReport.Offer(position, term))
                 .filter(_ -> sealed), "",
-                new CopyReport.Details(0, 0, lead.isPresent() && committed < writes.size(), "", ""),
+                new CopyReport.Details(0, 0, lead.isPresent() && committed < writes.size(), "", "", false, end),
                 lead.map(each -> new CopyStatus.Primary(each.epoch(), new CopyPosition(term - 1, fork), claimedVersion,
                         committed > fork, false, true, followers)));
     }

@@ -7,6 +7,7 @@ import io.fci.core.command.Command;
 import io.fci.core.state.Copy;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.FinalPosition;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Replication;
 import io.fci.proto.journal.CopiesProto;
@@ -22,6 +23,7 @@ final class ReplicationCodec {
         var out = StateProto.Replication.newBuilder().setVersion(replication.version()).setTerm(term.number())
                 .setRun(term.run()).setSecret(replication.secret().value());
         term.fork().map(ReplicationCodec::encode).ifPresent(out::setFork);
+        term.end().map(ReplicationCodec::encode).ifPresent(out::setEnd);
         term.avoid().map(NodeName::value).ifPresent(out::setAvoid);
         replication.copies().forEach((node, copy) -> {
             var each = out.addCopiesBuilder().setNode(node.value()).setMembership(copy.membership().name())
@@ -41,7 +43,8 @@ final class ReplicationCodec {
                 at.natural("version", in.getVersion()),
                 new Replication.Term(at.natural("term", in.getTerm()), in.getRun(),
                         at.optional("fork", in.hasFork(), in.getFork(), ReplicationCodec::decode),
-                        at.optional("avoid", in.hasAvoid(), in.getAvoid(), NODE)),
+                        at.optional("avoid", in.hasAvoid(), in.getAvoid(), NODE),
+                        at.optional("end", in.hasEnd(), in.getEnd(), ReplicationCodec::decode)),
                 new Replication.Secret(in.getSecret()));
     }
 
@@ -116,7 +119,9 @@ final class ReplicationCodec {
                 .setRun(report.run())
                 .setPhase(report.phase().name()).setDataId(report.dataId()).setPort(details.port())
                 .setBacklogBytes(details.backlogBytes()).setCommitsWait(details.commitsWait())
-                .setConfiguration(details.configuration()).setNote(details.note());
+                .setConfiguration(details.configuration()).setNote(details.note())
+                .setCatchingUp(details.catchingUp());
+        details.end().map(ReplicationCodec::encode).ifPresent(out::setEnd);
         report.offer().ifPresent(offer -> out.getOfferBuilder().setPosition(encode(offer.position()))
                 .setHighestTerm(offer.highestTerm()));
         return out.build();
@@ -129,7 +134,19 @@ final class ReplicationCodec {
                 at.optional("offer", in.hasOffer(), in.getOffer(), ReplicationCodec::decode),
                 new CopyReport.Details(at.natural("port", in.getPort()),
                         at.natural("backlog_bytes", in.getBacklogBytes()),
-                        in.getCommitsWait(), in.getConfiguration(), in.getNote()));
+                        in.getCommitsWait(), in.getConfiguration(), in.getNote(), in.getCatchingUp(),
+                        at.optional("end", in.hasEnd(), in.getEnd(), ReplicationCodec::decode)));
+    }
+
+    private static CopiesProto.FinalPosition encode(FinalPosition end) {
+        return CopiesProto.FinalPosition.newBuilder().setPosition(encode(end.position()))
+                .setPersistence(end.persistence().name()).build();
+    }
+
+    private static FinalPosition decode(CopiesProto.FinalPosition in, At at) {
+        at.known(in);
+        return new FinalPosition(at.required("position", in.hasPosition(), in.getPosition(), ReplicationCodec::decode),
+                at.in("persistence").made(() -> FinalPosition.Persistence.valueOf(in.getPersistence())));
     }
 
     private static CopyReport.Offer decode(CopiesProto.CopyReport.Offer in, At at) {

@@ -1,0 +1,70 @@
+package io.fci.copy.program;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+
+/// Holds back the writes of a primary while it is demoted. The group's address is gone by then, but clients of the
+/// node's own address would keep the replicas from catching up.
+final class RedisWritePause implements AutoCloseable {
+    private static final String ALL_REPLICAS_MILLIS = "1000";
+    private static final Duration ONE_REPLICA = Duration.ofSeconds(3);
+    /// Redis ends the pause itself if this process dies.
+    private static final String MAX_PAUSE_MILLIS = "10000";
+    private static final long POLL_MILLIS = 10;
+    /// An acknowledgement does not count the request for it.
+    private static final long REQUEST_BYTES = 37;
+    private static final Pattern REPLICA = Pattern.compile(",state=online,offset=([0-9]{1,18}),");
+
+    private final RedisClient redis;
+    private boolean paused;
+
+    private RedisWritePause(RedisClient redis) {
+        this.redis = redis;
+    }
+
+    /// The waits are bounded. The final position shows afterwards whether a replica has everything.
+    static RedisWritePause afterReplicasHaveCaughtUp(RedisClient redis, LongSupplier monotonicNanos)
+            throws IOException, InterruptedException {
+        var pause = new RedisWritePause(redis);
+        var info = redis.info();
+        if ("master".equals(info.get("role"))) {
+            // WAIT covers what the same connection has written. Both commands would block during the pause.
+            redis.pipeline(RedisClient.TIMEOUT, List.of(List.of("PUBLISH", "fci", ""),
+                    List.of("WAIT", info.getOrDefault("connected_slaves", "0"), ALL_REPLICAS_MILLIS)));
+            pause.begin();
+            long began = monotonicNanos.getAsLong();
+            while (pause.paused && areAllBehind(redis.info())
+                    && monotonicNanos.getAsLong() - began < ONE_REPLICA.toNanos()) {
+                Thread.sleep(POLL_MILLIS);
+            }
+        }
+        return pause;
+    }
+
+    private void begin() {
+        try {
+            redis.call("CLIENT", "PAUSE", MAX_PAUSE_MILLIS, "WRITE");
+            paused = true;
+        } catch (IOException e) {
+            System.err.println("fci-copy: the demotion continues without a pause of the writes: " + e.getMessage());
+        }
+    }
+
+    /// False without replicas, because waiting would not help.
+    private static boolean areAllBehind(Map<String, String> info) {
+        long end = Long.parseLong(info.getOrDefault("master_repl_offset", "0"));
+        return info.values().stream().flatMap(value -> REPLICA.matcher(value).results())
+                .mapToLong(replica -> Long.parseLong(replica.group(1))).max().orElse(end) < end - REQUEST_BYTES;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (paused) {
+            redis.call("CLIENT", "UNPAUSE");
+        }
+    }
+}
