@@ -18,6 +18,7 @@ final class CopyRunner {
     private final CopyObservation seen = new CopyObservation();
     private final Semaphore wakeUp = new Semaphore(0);
     private final DaemonLink link;
+    private final VolumeProbe probe;
     private volatile boolean stopping;
 
     interface Factory {
@@ -27,6 +28,7 @@ final class CopyRunner {
     CopyRunner(Path socket, LongSupplier monotonicNanos) {
         this.monotonicNanos = monotonicNanos;
         link = new DaemonLink(socket, wakeUp::release);
+        probe = new VolumeProbe(() -> seen.volume, seen.status(), link::send);
     }
 
     /// From any thread.
@@ -39,6 +41,7 @@ final class CopyRunner {
     int run(Factory factory) throws InterruptedException {
         link.send(seen.status());
         link.start();
+        probe.start();
         try {
             var driver = factory.create(seen, wakeUp::release);
             repeat(driver);
@@ -67,12 +70,12 @@ final class CopyRunner {
         if (!reason.isEmpty()) {
             System.err.println(reason);
         }
-        link.send(seen.status());
+        probe.send(seen.status());
         return reason.isEmpty() ? 0 : 1;
     }
 
     private void repeat(CopyDriver driver) throws InterruptedException, CopyFailure {
-        var loop = new DriverLoop(driver, seen, monotonicNanos, link::send);
+        var loop = new DriverLoop(driver, seen, monotonicNanos, probe::send);
         while (!stopping) {
             long pause = loop.step(link.goal());
             if (pause > 0 && wakeUp.tryAcquire(pause, TimeUnit.MILLISECONDS)) {

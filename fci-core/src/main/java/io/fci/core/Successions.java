@@ -1,5 +1,6 @@
 package io.fci.core;
 
+import io.fci.core.placement.Placement;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
@@ -87,7 +88,7 @@ final class Successions {
                 && is.uid().equals(Long.toHexString(after.revision())),
                 "group " + name + " appeared with a uid that is not of revision " + after.revision());
         var owned = same.flatMap(Group::owner);
-        is.owner().ifPresent(now -> owner(broken, after, name, owned, now));
+        is.owner().ifPresent(now -> owner(broken, before, after, name, owned, now));
         is.owner().filter(now -> now.epoch() > before.revision())
                 .ifPresent(now -> RequirementInvariants.checkStart(broken, before, after, is, now));
         same.ifPresent(was -> {
@@ -105,12 +106,15 @@ final class Successions {
         });
     }
 
-    /// A demoted asynchronous primary may return to its paused node if no other copy has reached its final position.
-    private static boolean hasLastWritesAlone(State state, GroupName name, Owned owner) {
-        var group = state.group(name).orElseThrow();
-        return group.replication().copy(owner.node()).report().flatMap(report -> report.details().end())
-                .filter(end -> group.replication().copies().keySet().stream().filter(node -> !node.equals(owner.node()))
-                        .flatMap(node -> CopyStates.report(state, group, node).flatMap(CopyReport::offer).stream())
+    /// A demoted asynchronous primary may return to its paused node if no eligible copy has reached its position.
+    private static boolean hasLastWritesAlone(State before, State after, GroupName name, Owned owner) {
+        var group = after.group(name).orElseThrow();
+        var own = group.replication().copy(owner.node()).report();
+        return before.group(name).filter(was -> was.replication().copy(owner.node()).isInSync())
+                .flatMap(was -> own.flatMap(report -> report.details().end()).or(was.replication().term()::end))
+                .filter(end -> group.replication().copies().keySet().stream()
+                        .filter(node -> !node.equals(owner.node()) && Placement.eligible(after, name, group.spec(), node))
+                        .flatMap(node -> CopyStates.report(after, group, node).flatMap(CopyReport::offer).stream())
                         .noneMatch(end::isReachedBy))
                 .isPresent();
     }
@@ -125,11 +129,11 @@ final class Successions {
 
     /// An epoch ends at the owner's stop or with its life, and a new one is always the revision that began it: so it is
     /// greater than every one before, also after the group was deleted and created again.
-    private static void owner(List<String> broken, State after, GroupName name, Optional<Owned> was,
+    private static void owner(List<String> broken, State before, State after, GroupName name, Optional<Owned> was,
             Owned is) {
         boolean stays = was.isPresent() && was.get().withIntent(is.intent()).equals(is);
         require(broken, stays || after.nodes().get(is.node()).pauseState().paused().isEmpty()
-                || hasLastWritesAlone(after, name, is),
+                || hasLastWritesAlone(before, after, name, is),
                 "group " + name + " was given to " + is.node() + ", which is paused");
         require(broken, stays || is.epoch() == after.revision(),
                 "group " + name + " has epoch " + is.epoch() + ", which did not begin at revision " + after.revision());

@@ -60,7 +60,7 @@ final class CopyScript {
     }
 
     /// copy db b PHASE [data ID] [offers OFFSET] [backlog MEGABYTES] [commits-wait] [note TEXT] [catching-up]
-    /// [ended OFFSET|unknown PERSISTENCE]. A standby or a primary keeps its data ID by default.
+    /// [ended OFFSET|unknown PERSISTENCE] [stalled]. A standby or a primary keeps its data ID by default.
     private static Command report(State state, Group group, NodeName node, Line line) {
         var phase = CopyReport.Phase.valueOf(line.word().toUpperCase(Locale.ROOT));
         boolean hasData = phase == CopyReport.Phase.STANDBY || phase == CopyReport.Phase.PRIMARY;
@@ -70,13 +70,14 @@ final class CopyScript {
         return CopyProgress.report(group, ChildGroups.on(state, group, node).orElseThrow(), phase, dataId, offset,
                 new CopyReport.Details(0, backlog, line.next("commits-wait"), "",
                         line.next("note") ? line.word() : "", line.next("catching-up"),
-                        line.next("ended") ? Optional.of(end(group, line)) : Optional.empty()));
+                        line.next("ended") ? Optional.of(end(group, line)) : Optional.empty(),
+                        line.next("stalled") ? CopyReport.Volume.STALLED : CopyReport.Volume.WORKS));
     }
 
     private static FinalPosition end(Group group, Line line) {
         long term = group.replication().term().number();
         return line.next("unknown")
-                ? FinalPosition.unknown(term)
+                ? FinalPosition.unknown(term, FinalPosition.Persistence.ALWAYS)
                 : new FinalPosition(new CopyPosition(term, Long.parseLong(line.word())),
                         FinalPosition.Persistence.valueOf(line.word().toUpperCase(Locale.ROOT)));
     }

@@ -640,7 +640,7 @@ public final class CoreRandom {
         return new CopyReport(natural(), number(), text(), of(CopyReport.Phase.values()), text(),
                 maybe(() -> new CopyReport.Offer(position(), natural())),
                 new CopyReport.Details(number(), natural(), flag(), text(), text(), flag(),
-                        maybe(this::finalPosition)));
+                        maybe(this::finalPosition), of(CopyReport.Volume.values())));
     }
 
     private FinalPosition finalPosition() {

@@ -127,7 +127,8 @@ record PlausibleCopies(Random random, State state) {
                         CopyStates.keepsLastWrites(state, group) && random.nextBoolean(),
                         Optional.of(new FinalPosition(new CopyPosition(group.replication().term().number(), 2),
                                 pick(List.of(FinalPosition.Persistence.values()))))
-                                .filter(_ -> CopyStates.keepsLastWrites(state, group) && random.nextBoolean())));
+                                .filter(_ -> CopyStates.keepsLastWrites(state, group) && random.nextBoolean()),
+                        Feature.VOLUME_PROBES.isIn(state) ? pick(List.of(CopyReport.Volume.values())) : CopyReport.Volume.WORKS));
     }
 
     private <T> T pick(List<T> values) {

@@ -8,6 +8,7 @@ import io.fci.core.command.Proposal;
 import io.fci.core.placement.UnattendedGroups;
 import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Event;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.Node;
@@ -33,7 +34,8 @@ class SuspensionPropertyTest {
         for (var moment : history.moments()) {
             var state = moment.after();
             long expected = state.groups().values().stream()
-                    .flatMapToLong(group -> group.spec().suspendLimitMillis().stream())
+                    .mapToLong(group -> group.spec().suspendLimitMillis().orElse(
+                            group.spec().role().isPresent() && Feature.UNLIMITED_COPIES.isIn(state) ? 30_000 : 0))
                     .reduce(state.settings().millis(ClusterSetting.SUSPEND_LIMIT), Math::max);
 
             assertThat(SuspensionTerms.longestLimitMillis(state)).as(moment::toString).isEqualTo(expected);

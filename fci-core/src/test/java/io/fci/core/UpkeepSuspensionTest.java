@@ -16,6 +16,7 @@ import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.core.state.StopReason;
+import io.fci.core.state.SuspensionTerms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -64,6 +65,31 @@ class UpkeepSuspensionTest {
         var terms = terms(settle()).getFirst();
         assertThat(terms.fenced()).isEqualTo(fenced);
         assertThat(terms.mustExit()).isEqualTo(mustExit);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"resources pg=postgresql:a, true", "every-node resources app, false"})
+    void onlyACopyOfDataIgnoresTheClustersLimit(String spec, boolean unlimited) {
+        clusterLimitMillis = 0;
+        perform("group sql " + spec);
+        var terms = terms(settle()).getFirst();
+        assertThat(terms.unlimited()).isEqualTo(unlimited);
+        assertThat(terms.suspendLimitMillis()).isEqualTo(unlimited ? 30_000 : 0)
+                .isEqualTo(SuspensionTerms.longestLimitMillis(state()));
+    }
+
+    @Test
+    void aShutdownStopsAnAsynchronousCopyOnlyAfterItsRole() {
+        perform("group sql owners a b resources redis=redis:a:async", "settle sql");
+        settle();
+        upkeep.stopAll();
+        var role = only(Deed.Stop.class, settle(Deed.Stop.class::isInstance));
+        assertThat(role.step().owned()).isEqualTo(key());
+        end(role, Result.done());
+        settle();
+        now += 100;
+        assertThat(only(Deed.Stop.class, settle()).step().owned().group().isChild()).isTrue();
+        assertThat(upkeep.isBare()).isTrue();
     }
 
     @Test

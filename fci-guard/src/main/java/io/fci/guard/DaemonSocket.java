@@ -153,6 +153,7 @@ final class DaemonSocket {
             }
             case ToGuard.Unavailable m -> tell(new LeaseOrder.Unavailable(line, m.reason(), m.why()));
             case ToGuard.Available _ -> tell(new LeaseOrder.Available(line));
+            case ToGuard.Unpark m -> tell(new LeaseOrder.Unpark(line, m));
             case ToGuard.HandOver m -> tell(new LeaseOrder.HandOver(line, m.node(), m.group()));
             case ToGuard.Request m when witness && needsHost(m.request()) -> line.send(new ToDaemon.Reply(m.id(),
                     new HandsAnswer.Refused(HandsReason.INVALID, "this node is a witness and runs no resources",

@@ -7,6 +7,7 @@ import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.LeaseLossReason;
+import io.fci.guard.protocol.ToGuard;
 import java.util.function.Consumer;
 
 /// What other threads tell the lease thread, in order, through its one inbox.
@@ -26,6 +27,8 @@ sealed interface LeaseOrder {
     record Unavailable(DaemonLine line, LeaseLossReason reason, String why) implements LeaseOrder {}
 
     record Available(DaemonLine line) implements LeaseOrder {}
+
+    record Unpark(DaemonLine line, ToGuard.Unpark confirmation) implements LeaseOrder {}
 
     record HandOver(DaemonLine line, String node, Claim group) implements LeaseOrder {}
 

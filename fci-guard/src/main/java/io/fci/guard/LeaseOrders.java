@@ -50,6 +50,7 @@ final class LeaseOrders {
             case LeaseOrder.GiveUp(var line, var reason, var why) -> keeper.giveUp(now, line, reason, why);
             case LeaseOrder.Unavailable(var line, var reason, var why) -> keeper.unavailable(now, line, reason, why);
             case LeaseOrder.Available(var line) -> keeper.available(now, line);
+            case LeaseOrder.Unpark(var line, var confirmation) -> keeper.confirmed(now, line, confirmation);
             case LeaseOrder.HandOver(var line, var node, var group) -> keeper.askForHandOver(now, line, node, group);
             case LeaseOrder.FromMachine(var event) -> keeper.onMachineEvent(now, event);
             case LeaseOrder.Adopt(var line, var request, var reply) -> keeper.adopt(now, line, request, reply);

@@ -493,7 +493,7 @@ public final class Monitor implements AutoCloseable {
         return new GroupTerms(terms.suspendLimitMillis(), terms.fenced(), terms.stopOrder().stream()
                 .map(stop -> new GroupTerms.StopStep(stop.resource().value(), stop.signal(),
                         Math.clamp(stop.timeoutMillis(), 0, Integer.MAX_VALUE)))
-                .toList(), terms.serviceRecorded(), terms.mustExit());
+                .toList(), terms.serviceRecorded(), terms.mustExit(), terms.unlimited());
     }
 
     private void begin(long number, Step step, Work.Doing doing) {

@@ -29,6 +29,7 @@ final class CopyKeeperTwin {
     private final List<Runnable> waiting = new ArrayList<>();
     private Optional<CopyProgramTwin> program = Optional.empty();
     private boolean current;
+    private boolean halting;
 
     CopyKeeperTwin(Database database, DaemonTwin daemon) {
         this.database = database;
@@ -71,6 +72,15 @@ final class CopyKeeperTwin {
 
     private long step() {
         controller.decide().ifPresent(goal -> program.ifPresent(it -> it.receive(goal)));
+        if (controller.mustHalt() && !halting) {
+            halting = true;
+            killCopy(result -> {
+                halting = false;
+                if (result instanceof Result.Done) {
+                    controller.halted();
+                }
+            });
+        }
         var notified = List.copyOf(waiting);
         waiting.clear();
         notified.forEach(Runnable::run);
@@ -146,7 +156,7 @@ final class CopyKeeperTwin {
     private void killCopy(Consumer<Result> then) {
         var child = daemon.replica.state().group(Database.GROUP.on(daemon.host.name)).orElseThrow();
         child.owner().ifPresentOrElse(
-                owner -> AgentTwin.Doing.of(daemon, (hands, reply) -> hands.kill(owner.incarnation(),
+                owner -> AgentTwin.Doing.of(daemon, (hands, reply) -> hands.halt(owner.incarnation(),
                         new EpochKey(child.name(), owner.epoch()), child.resources().firstKey(), reply)).begin(then),
                 () -> then.accept(Result.done()));
     }

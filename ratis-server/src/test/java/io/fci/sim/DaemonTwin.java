@@ -2,9 +2,11 @@ package io.fci.sim;
 
 import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
+import io.fci.core.liveness.OwnLife;
 import io.fci.core.state.LossReason;
 import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.ToDaemon;
+import io.fci.guard.protocol.ToGuard;
 import io.fci.time.Clock;
 import io.fci.time.PausableClock;
 import java.util.LinkedHashSet;
@@ -149,6 +151,17 @@ public final class DaemonTwin {
         });
     }
 
+    private void confirm(ToDaemon.Parked request) {
+        Runnable unpark = () -> tellGuard(
+                to -> to.guard.unpark(to, new ToGuard.Unpark(request.incarnation(), request.requestedNanos())));
+        replica.propose(Proposal.of(new Command.Barrier()), outcome -> {
+            if (outcome.isPresent() && OwnLife.isCurrent(replica.state(), host.name, request.incarnation())) {
+                world.oracle.suspension.confirmed(host);
+                unpark.run();
+            }
+        });
+    }
+
     static LossReason reason(LeaseLossReason reason) {
         return LossReason.valueOf(reason.name());
     }
@@ -240,6 +253,7 @@ public final class DaemonTwin {
                         m.millis(), m.frozen()));
             }
             case ToDaemon.GroupStopped m -> monitor.stoppedByGuard(m);
+            case ToDaemon.Parked m -> confirm(m);
             case ToDaemon.RefusedBy m -> life.refusedBy(m);
             case ToDaemon.Unattended m -> handover.unattended(m);
             case ToDaemon.Released m -> handover.released(m);

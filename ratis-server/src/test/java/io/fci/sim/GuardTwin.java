@@ -18,6 +18,7 @@ import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.ToDaemon;
+import io.fci.guard.protocol.ToGuard;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -294,6 +295,7 @@ public final class GuardTwin {
         switch (effect) {
             case Effect.Send(var to, var message) -> send(to, message);
             case Effect.EndAt(var nanos) -> {
+                world.oracle.suspension.renewed(host, keeper.holder().incarnation(), keeper.roster().rules());
                 host.leaseEndsAt(nanos);
                 relay.endAt(nanos, keeper.holder().state() == LeaseState.HELD);
             }
@@ -379,6 +381,10 @@ public final class GuardTwin {
 
     void available(Line from) {
         tell(() -> perform(keeper.available(now(), from)));
+    }
+
+    void unpark(Line from, ToGuard.Unpark confirmation) {
+        tell(() -> perform(keeper.confirmed(now(), from, confirmation)));
     }
 
     void askForHandOver(Line from, NodeName node, Claim group) {

@@ -395,6 +395,13 @@ final class HandsTwin {
                 (it, _, reply) -> killed(resource, it, reply, host.clock.now() + CLOSING));
     }
 
+    void halt(long incarnation, EpochKey of, ResourceName resource, Reply answer) {
+        stop(incarnation, of, resource, answer, (it, _, reply) -> attempt(reply, () -> {
+            stops.halt(it, resource.value());
+            reply.done();
+        }));
+    }
+
     private void killed(ResourceName resource, OpenEpoch it, Reply reply, long end) {
         attempt(reply, () -> {
             stops.kill(it, resource.value());

@@ -158,7 +158,7 @@ final class LauncherTwin implements LauncherModel.Machine {
         for (var of : host.kernel.open()) {
             var terms = host.run.suspendable.getOrDefault(of, GroupTerms.KILL_AT_EXPIRY);
             long limit = world.keeps(Rule.THE_LAUNCHER_ENFORCES_THE_LIMITS)
-                    ? Math.ceilDiv(terms.suspendLimitMillis(), 10)
+                    ? Math.ceilDiv(terms.killAfterMillis(), 10)
                     : NEVER;
             if (!host.run.suspendable.containsKey(of) || host.run.killed.contains(of)
                     || !model.spares(limit, terms.fenced())) {

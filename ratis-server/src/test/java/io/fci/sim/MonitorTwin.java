@@ -281,7 +281,7 @@ public final class MonitorTwin {
         return new GroupTerms(terms.suspendLimitMillis(), terms.fenced(), terms.stopOrder().stream()
                 .map(stop -> new GroupTerms.StopStep(stop.resource().value(), stop.signal(),
                         Math.toIntExact(stop.timeoutMillis())))
-                .toList(), terms.serviceRecorded(), terms.mustExit());
+                .toList(), terms.serviceRecorded(), terms.mustExit(), terms.unlimited());
     }
 
     private Result bent(Result result) {

@@ -19,6 +19,11 @@ record RideThrough(World world) {
     void play() {
         var dice = world.pauses;
         var fault = new CommonFault(world);
+        if (world.database.isPresent() && world.outfit != Outfit.WATCHED && dice.oneIn(3)) {
+            long nanos = dice.between(36 * Timeline.SECOND, 45 * Timeline.SECOND);
+            survive("a common pause beyond the limit", Long.MAX_VALUE, AFTERMATH, () -> fault.survivablePause(nanos));
+            return;
+        }
         switch (dice.roll(world.outfit == Outfit.WATCHED ? 1 : 6)) {
             // Once the first daemons work again, they may take the groups of the last.
             case 0 -> survive("daemon trouble", 0, 0,
@@ -75,6 +80,7 @@ record RideThrough(World world) {
     }
 
     private static long limitNanos(State state, EpochKey of) {
-        return SuspensionTerms.of(state, state.group(of.group()).orElseThrow()).limitMillis() * Timeline.MILLI;
+        var terms = SuspensionTerms.of(state, state.group(of.group()).orElseThrow());
+        return terms.unlimited() ? Long.MAX_VALUE : terms.limitMillis() * Timeline.MILLI;
     }
 }

@@ -5,9 +5,13 @@ import io.fci.core.state.Life;
 import io.fci.guard.executor.ownership.OpenEpoch;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupTerms;
+import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.Steering;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,6 +23,9 @@ final class SuspensionOracle {
 
     private final World world;
     private final Set<EpochKey> killed = new HashSet<>();
+    /// By host, the last incarnation that had a deadline, and those that a recovery would no longer wait for.
+    private final Map<Host, Long> renewed = new HashMap<>();
+    private final Set<Host> unconfirmed = new HashSet<>();
     private final SortedMap<String, Long> counts = new TreeMap<>();
 
     SuspensionOracle(World world) {
@@ -51,12 +58,30 @@ final class SuspensionOracle {
         if (!thawed) {
             return;
         }
+        if (unconfirmed.contains(host)) {
+            throw new Violation(host + " thaws " + process.of + " after the roster's limit, without asking the log");
+        }
         if (host.overdueNanos() > host.profile.reactionNanos()) {
             throw new Violation(host + " thaws " + process.of + " without a lease");
         }
         host.guard().flatMap(guard -> guard.hands.missingAddress(process.of)).ifPresent(ip -> {
             throw new Violation(host + " thaws " + process.of + " without its address " + ip);
         });
+    }
+
+    /// The guard is about to set a deadline.
+    void renewed(Host host, long incarnation, GuardRoster.Rules rules) {
+        if (!Objects.equals(renewed.put(host, incarnation), incarnation)) {
+            unconfirmed.remove(host);
+        } else if (host.overdueNanos() > Steering.longest(rules.suspendLimitMillis() * Timeline.MILLI) + LIMIT_SLACK
+                && !host.isExcused() && unconfirmed.add(host)) {
+            count("parked nodes");
+        }
+    }
+
+    /// The daemon has read that its incarnation is current.
+    void confirmed(Host host) {
+        unconfirmed.remove(host);
     }
 
     /// The executor begins a request of the daemon.
@@ -127,8 +152,9 @@ final class SuspensionOracle {
             return;
         }
         for (var process : host.kernel.processes()) {
-            long limit = host.run.suspendable.getOrDefault(process.of, GroupTerms.KILL_AT_EXPIRY).suspendLimitMillis();
-            if (process.isAlive() && process.hasBegun()
+            var terms = host.run.suspendable.getOrDefault(process.of, GroupTerms.KILL_AT_EXPIRY);
+            long limit = terms.suspendLimitMillis();
+            if (!terms.unlimited() && process.isAlive() && process.hasBegun()
                     && host.overdueNanos() > Steering.longest(limit * Timeline.MILLI) + LIMIT_SLACK) {
                 throw new Violation(host + " keeps " + process.of + " for longer than its limit of " + limit + " ms");
             }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.acceptance.Lab;
 import io.fci.acceptance.Plan;
+import io.fci.acceptance.Stall;
 import io.fci.acceptance.Tool;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -127,6 +129,63 @@ class OtherCopiesIT {
         eventually("n2 has it again", GroupCopies.LIMIT, () -> redis(lab.plan.address("n2"), "get", "key"),
                 "before the crash"::equals);
         lab.fci("delete", "cache", "--force").orFail();
+    }
+
+    private static void applyRedis(String name, String address, String arguments) {
+        lab.plan.nodes().forEach(node -> lab.onNode(node, "install", "-do", "nobody", "/tmp/" + name).orFail());
+        apply(name + ".yaml", """
+                name: %s
+                spec:
+                  replication: {data_from: n1, allow_data_loss: true}
+                  resources:
+                    - id: redis
+                      replicated:
+                        driver: [redis]
+                        process:
+                          command: [/usr/bin/redis-server, --dir, /tmp/%<s, --requirepass, words,
+                            --repl-diskless-sync-delay, "0", %s]
+                          user: nobody
+                          environment: {REDISCLI_AUTH: words}
+                    - {id: ip, depends_on: [{any_of: [redis]}], ip_address: {address: %s/24}}
+                """.formatted(name, arguments, address));
+        awaitComplete(name);
+    }
+
+    @Test
+    void redisWithoutPersistenceKeepsItsKeysThroughAnOutageBeyondTheLimit() {
+        var address = lab.plan.host(63);
+        applyRedis("memory", address, "--save, \"\"");
+        long epoch = awaitComplete("memory").epoch();
+        assertThat(redis(address, "set", "key", "kept")).isEqualTo("OK");
+        Stall.network(lab.plan, lab.plan.nodes(), Duration.ofSeconds(36)).run();
+        GroupCopies.await(lab, "memory", "it has a new primary", copies -> copies.isComplete() && copies.epoch() > epoch);
+        assertThat(redis(address, "get", "key")).isEqualTo("kept");
+        lab.fci("delete", "memory", "--force").orFail();
+    }
+
+    @Test
+    void aShutdownPromotesOnlyAStandbyWithTheLastWrites() {
+        var address = lab.plan.host(64);
+        applyRedis("saved", address, "--save, \"3600 1\"");
+        for (var node : List.of("n2", "n3")) {
+            assertThat(redis(lab.plan.address(node), "config", "set", "masterauth", "wrong")).isEqualTo("OK");
+        }
+        redis(address, "client", "kill", "type", "replica");
+        assertThat(redis(address, "set", "key", "last")).isEqualTo("OK");
+        lab.shutDown("n1");
+        GroupCopies.await(lab, "saved", "it waits for n1", copies -> copies.says("lacks the last writes of n1"));
+        for (var node : List.of("n2", "n3")) {
+            redis(lab.plan.address(node), "config", "set", "masterauth", "words");
+        }
+        lab.start("n1");
+        assertThat(awaitComplete("saved").owner()).isEqualTo("n1");
+        assertThat(redis(address, "getset", "key", "streamed")).isEqualTo("last");
+        lab.shutDown("n1");
+        GroupCopies.await(lab, "saved", "a standby serves", copies -> copies.isOnline() && !copies.owner().equals("n1"));
+        assertThat(redis(address, "get", "key")).isEqualTo("streamed");
+        lab.start("n1");
+        awaitComplete("saved");
+        lab.fci("delete", "saved", "--force").orFail();
     }
 
     /// With `appendonly`, Redis does not load a dump, and a synchronisation replaces it.

@@ -161,6 +161,15 @@ final class PostgresLab implements AutoCloseable {
                 ran -> ran.out().strip().equals("t"));
     }
 
+    /// The mount point of the node's data, as the test sees it.
+    Path volume(String node) {
+        try {
+            return Path.of("/proc/" + Files.readString(lab.nodeFile(node).resolveSibling("init.pid")).strip() + "/root" + HOME);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     String dataId(String node) {
         return sh(node, "cut -d ' ' -f 4 " + data + "/fci.copy");
     }

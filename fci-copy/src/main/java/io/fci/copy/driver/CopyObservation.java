@@ -7,6 +7,7 @@ import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.FinalPosition;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -28,7 +29,9 @@ public final class CopyObservation {
     public String configuration = "";
     public String note = "";
     public boolean catchingUp;
-    /// Is set together with the new run of a demotion, so that the log cannot choose a successor without it.
+    /// A directory on the data volume in which the copy may create a file. Also read by the probe's thread.
+    public volatile Optional<Path> volume = Optional.empty();
+    /// Becomes known together with the new run of a demotion, so that the log cannot choose a successor without it.
     public Optional<FinalPosition> end = Optional.empty();
     public Optional<CopyStatus.Primary> primary = Optional.empty();
 
@@ -64,7 +67,8 @@ public final class CopyObservation {
 
     public CopyStatus status() {
         return new CopyStatus(run, phase, dataId, position, offer, shortened(trouble),
-                new CopyReport.Details(port, backlogBytes, commitsWait, configuration, shortened(note), catchingUp, end),
+                new CopyReport.Details(port, backlogBytes, commitsWait, configuration, shortened(note), catchingUp, end,
+                        CopyReport.Volume.WORKS),
                 primary);
     }
 

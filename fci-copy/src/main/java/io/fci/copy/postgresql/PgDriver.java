@@ -125,6 +125,7 @@ public final class PgDriver implements CopyDriver {
         } catch (IOException e) {
             throw new CopyFailure("cannot write to " + layout.home() + ": " + e);
         }
+        seen.volume = Optional.of(layout.home());
         role = Optional.of(new PgRole(goal.secret()));
         data = Optional.of(new PgData(layout, CopyObservation.ownerOf(goal) + " " + node));
     }
@@ -181,7 +182,6 @@ public final class PgDriver implements CopyDriver {
         }
         long term = unreportedTerm.getAsLong();
         unreportedTerm = OptionalLong.empty();
-        seen.end = Optional.of(FinalPosition.unknown(term));
         try {
             layout.shutdownCheckpoint().ifPresent(start -> seen.end = Optional
                     .of(new FinalPosition(new CopyPosition(term, start + 1), FinalPosition.Persistence.ALWAYS)));

@@ -6,6 +6,7 @@ import io.fci.copy.driver.CopyFailure;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.CopyPosition;
+import io.fci.core.state.FinalPosition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,10 +20,12 @@ final class PgPrimary implements PgStage {
     static final String COMMITS_WAIT = "exists (select from pg_stat_get_activity(null) where wait_event = 'SyncRep')";
     /// For work that is cancelled when it is no longer needed.
     static final Duration UNBOUNDED = Duration.ofDays(3_650);
-    /// Every acknowledged commit is on the standbys, so a kill loses none.
+    /// A kill loses no commit: the standbys have them all, or else the successor has to reach the final position.
     private static final long SHUTDOWN_MILLIS = 5_000;
     /// The next primary is being promoted meanwhile, and only then is there anything to follow.
     private static final long RESTART_DELAY_MILLIS = 500;
+    /// More than the buffers of a socket, so that only a standby that cannot keep up is disconnected.
+    private static final long MAX_SENDER_LAG_BYTES = 8 << 20;
     private static final long CHANGING_MILLIS = 1_000;
     private static final String STATUS = "select " + PgServer.MANAGED_COLUMNS + ", pg_current_wal_flush_lsn() - '0/0', "
             + COMMITS_WAIT
@@ -112,6 +115,8 @@ final class PgPrimary implements PgStage {
                 }
             }, driver.wake));
         }
+        driver.seen.end = asynchronousTerm.stream()
+                .mapToObj(term -> FinalPosition.unknown(term, FinalPosition.Persistence.ALWAYS)).findFirst();
         driver.seen.primary = Optional
                 .of(new CopyStatus.Primary(epoch, fork, set.version(), set.isAcknowledged(), set.isTampered(),
                         checkpoint.filter(BackgroundJob::isDone).isPresent(), followers));
@@ -121,7 +126,8 @@ final class PgPrimary implements PgStage {
     /// would then need a rewind before commits could resume. A standby that is alive reconnects.
     private static String endOtherSenders(CopyGoal.WaitSet set) {
         var others = set.asynchronous()
-                ? "application_name = 'fci'"
+                ? "(application_name = 'fci' or sent_lsn < (select max(sent_lsn) - " + MAX_SENDER_LAG_BYTES
+                        + " from pg_stat_replication where usename = '" + PgPrimaryAccess.ROLE + "'))"
                 : "application_name <> all (" + PgConfig.quoted("{" + String.join(",", set.dataIds()) + "}") + ")";
         return "select pg_terminate_backend(pid) from pg_stat_replication where usename = '" + PgPrimaryAccess.ROLE
                 + "' and " + others;

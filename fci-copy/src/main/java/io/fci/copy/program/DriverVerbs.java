@@ -3,6 +3,7 @@ package io.fci.copy.program;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.FinalPosition;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,9 @@ interface DriverVerbs {
     default List<String> serverArguments() {
         return List.of();
     }
+
+    /// A directory on the data volume, as of the last [#status].
+    Optional<Path> directory();
 
     /// Is called before any other verb.
     void open(CopyGoal goal);

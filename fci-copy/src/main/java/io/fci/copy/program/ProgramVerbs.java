@@ -4,6 +4,7 @@ import io.fci.copy.driver.ToolRun;
 import io.fci.core.command.Command.Report;
 import io.fci.core.replication.CopyGoal;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Runs the user's driver program, with the verb after its own arguments.
@@ -21,9 +24,11 @@ final class ProgramVerbs implements DriverVerbs {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     /// A rebuild is cancelled when its primary is gone, and the daemon limits a promotion.
     private static final Duration UNBOUNDED = Duration.ofDays(3_650);
+    private static final Pattern DIRECTORY = Pattern.compile("data-directory\\s+(/[ -~]*)");
 
     private final List<String> driver;
     private final Map<String, String> environment = new ConcurrentHashMap<>();
+    private volatile Optional<Path> directory = Optional.empty();
 
     ProgramVerbs(List<String> driver) {
         this.driver = driver;
@@ -43,7 +48,16 @@ final class ProgramVerbs implements DriverVerbs {
 
     @Override
     public Report status() throws IOException, InterruptedException {
-        return parse(run(STATUS_TIMEOUT, "status", List.of()).require());
+        var printed = run(STATUS_TIMEOUT, "status", List.of()).require();
+        var report = parse(printed);
+        directory = printed.lines().map(line -> DIRECTORY.matcher(line.strip())).filter(Matcher::matches)
+                .map(line -> Path.of(line.group(1))).findFirst();
+        return report;
+    }
+
+    @Override
+    public Optional<Path> directory() {
+        return directory;
     }
 
     static Report parse(String printed) throws IOException {

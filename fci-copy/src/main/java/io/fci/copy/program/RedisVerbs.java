@@ -25,6 +25,7 @@ final class RedisVerbs implements DriverVerbs {
     private final String node;
     private final LongSupplier monotonicNanos;
     private volatile String owner = "";
+    private volatile Optional<Path> directory = Optional.empty();
     private volatile Optional<RedisCloneProgress> clone = Optional.empty();
 
     RedisVerbs(String node, LongSupplier monotonicNanos) throws IOException {
@@ -59,7 +60,14 @@ final class RedisVerbs implements DriverVerbs {
     }
 
     private Path idFile() throws IOException {
-        return Path.of(redis.setting("dir"), "fci.copy");
+        var current = Path.of(redis.setting("dir"));
+        directory = Optional.of(current);
+        return current.resolve("fci.copy");
+    }
+
+    @Override
+    public Optional<Path> directory() {
+        return directory;
     }
 
     @Override

@@ -89,6 +89,7 @@ public final class VerbDriver implements CopyDriver {
         try {
             var report = verbs.status();
             answered = true;
+            seen.volume = verbs.directory();
             return Optional.of(report);
         } catch (IOException e) {
             if (answered && !isRebuilding()) {
@@ -225,7 +226,13 @@ public final class VerbDriver implements CopyDriver {
             if (promotes) {
                 verbs.promote(lead.term());
             }
-            return () -> achieved = Optional.of(lead);
+            var end = lead.set().asynchronous()
+                    ? Optional.of(FinalPosition.unknown(lead.term(), verbs.persistence()))
+                    : Optional.<FinalPosition>empty();
+            return () -> {
+                achieved = Optional.of(lead);
+                seen.end = end;
+            };
         });
     }
 

@@ -101,6 +101,9 @@ public final class CopyWire {
         if (details.catchingUp()) {
             out.put("catching_up", true);
         }
+        if (details.volume() != CopyReport.Volume.WORKS) {
+            out.put("volume", details.volume().name());
+        }
         details.end().ifPresent(
                 end -> out.putPosition("end", end.position()).put("persistence", end.persistence().name()));
         status.offer()
@@ -124,7 +127,8 @@ public final class CopyWire {
                                 : Optional.empty(),
                         in.text("trouble"),
                         new CopyReport.Details((int) in.number("port"), in.number("backlog"), in.flag("waiting"),
-                                in.text("configuration"), in.text("note"), in.flag("catching_up"), end(in)),
+                                in.text("configuration"), in.text("note"), in.flag("catching_up"), end(in),
+                                in.has("volume") ? CopyReport.Volume.valueOf(in.text("volume")) : CopyReport.Volume.WORKS),
                         in.has("epoch") ? Optional.of(primary(in)) : Optional.empty()));
     }
 

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyReport.Volume;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -35,6 +36,16 @@ class PgRolesTest {
         n1.order(new CopyGoal.Lead("cother", status.dataId(), 1, 2, List.of(), set, false));
         assertThat(n1.settle().phase()).isEqualTo(STANDBY);
         assertThat(group.sql(n1, "select pg_is_in_recovery()")).isEqualTo("t");
+    }
+
+    @Test
+    void aStalledVolumeIsReportedUntilItReturns() throws Exception {
+        group.start(n1);
+        try (var _ = n1.stallVolume()) {
+            n1.await("is stalled", status -> status.details().volume() == Volume.STALLED);
+        }
+        n1.await("has recovered", status -> status.details().volume() == Volume.WORKS && status.trouble().isEmpty());
+        group.commit();
     }
 
     @Test

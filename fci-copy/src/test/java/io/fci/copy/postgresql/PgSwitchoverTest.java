@@ -37,7 +37,7 @@ class PgSwitchoverTest {
     void aKilledShutdownHasNoKnownFinalPosition() throws Exception {
         group.start(n1);
         try (var checkpoint = n1.hold(step -> step.is(SYNC, "main/pg_xact.*"))) {
-            assertThat(demote()).isEqualTo(FinalPosition.unknown(group.term()));
+            assertThat(demote()).isEqualTo(FinalPosition.unknown(group.term(), FinalPosition.Persistence.ALWAYS));
             checkpoint.awaitHeld();
         }
     }

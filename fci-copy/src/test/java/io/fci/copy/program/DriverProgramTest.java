@@ -13,6 +13,7 @@ import io.fci.copy.testing.TestCopy;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,6 +109,18 @@ class DriverProgramTest {
         group.orderSet();
         copy.settle();
         assertThat(takeCalls()).containsExactly("wait-for", "promote", "demote", "follow");
+    }
+
+    @Test
+    void aDriverThatWaitsForItsStalledVolumeIsNotSilent() throws Exception {
+        put("directory.status", "data-directory " + copy.disk);
+        copy.settle();
+        try (var _ = copy.stallVolume()) {
+            copy.await("is stalled", status -> status.details().volume() == Volume.STALLED);
+            Installation.run("mkfifo", "-m", "666", copy.disk.resolve("blocked.status"));
+            copy.await("reports its trouble", status -> !status.trouble().isEmpty());
+            copy.settle();
+        }
     }
 
     @Test

@@ -35,6 +35,11 @@ public final class DiskMonitor implements AutoCloseable {
         ///
         /// @return whether the process has to wait until the monitor is closed
         boolean holds(DiskStep step) throws Exception;
+
+        /// The volume probe runs at arbitrary times and changes no data, so it is no step.
+        default boolean holdsProbe() {
+            return false;
+        }
     }
 
     DiskMonitor(Path socket, Path disk, Observer observer) throws IOException {
@@ -60,8 +65,9 @@ public final class DiskMonitor implements AutoCloseable {
 
     private void serve(SocketChannel connection) throws Exception {
         try {
-            var step = parse(new CopyWire.Lines(connection).next());
-            if (step.isPresent() && observer.holds(step.get())) {
+            var line = new CopyWire.Lines(connection).next();
+            var step = parse(line);
+            if (line.contains("/fci.probe") ? observer.holdsProbe() : step.isPresent() && observer.holds(step.get())) {
                 held.add(connection);
             } else {
                 connection.shutdownOutput();

@@ -148,6 +148,21 @@ public final class TestCopy {
         return monitor(step::test);
     }
 
+    /// Holds every operation on the disk, until the result is closed.
+    public DiskMonitor stallVolume() throws IOException {
+        return monitor(new DiskMonitor.Observer() {
+            @Override
+            public boolean holds(DiskStep step) {
+                return true;
+            }
+
+            @Override
+            public boolean holdsProbe() {
+                return true;
+            }
+        });
+    }
+
     DiskMonitor monitor(DiskMonitor.Observer observer) throws IOException {
         return new DiskMonitor(directory.resolve("monitor"), disk, observer);
     }

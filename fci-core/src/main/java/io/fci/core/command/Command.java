@@ -575,6 +575,9 @@ public sealed interface Command {
             Replication.Secret secret) implements OfCopies {
         @Override
         public Optional<Feature> needs() {
+            if (report.details().volume() != CopyReport.Volume.WORKS) {
+                return Optional.of(Feature.VOLUME_PROBES);
+            }
             return Optional.of(report.details().catchingUp() || report.details().end().isPresent()
                     ? Feature.LOSSLESS_SWITCHOVERS
                     : Feature.COPIES);

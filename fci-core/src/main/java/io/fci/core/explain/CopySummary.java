@@ -53,6 +53,8 @@ public final class CopySummary {
 
     /// The copies that are not as they should be.
     public static List<String> incomplete(State state, Group group) {
-        return CopyView.of(state, group).stream().filter(copy -> !copy.isComplete()).map(CopyView::sentence).toList();
+        return CopyView.of(state, group).stream().filter(copy -> !copy.isComplete()
+                || CopyStates.report(state, group, copy.node()).flatMap(CopyView::volumeFault).isPresent())
+                .map(CopyView::sentence).toList();
     }
 }

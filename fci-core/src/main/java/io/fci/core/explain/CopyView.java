@@ -7,11 +7,13 @@ import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.Replicated;
 import io.fci.core.state.State;
+import io.fci.core.state.StopReason;
+import io.fci.core.state.SuspensionTerms;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.Overlooked;
+import io.fci.core.status.Times;
 import io.fci.core.wording.Wording;
 import java.util.List;
 import java.util.Locale;
@@ -59,7 +61,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                 CopyStates.failure(child).filter(_ -> ChildGroups.isExpected(state, child)).map(Wording::of),
                 child.resources().keySet().stream().flatMap(name -> Overlooked.of(state, child, name).stream())
                         .findFirst(),
-                report.map(each -> each.details().note()),
+                report.flatMap(CopyView::volumeFault), report.map(each -> each.details().note()),
                 copy.reason().filter(why -> !why.is(MessageCode.COPY_ASYNCHRONOUS)).map(why -> "dropped because "
                         + Wording.of(why)),
                 Optional.of("was the last primary").filter(_ -> group.spec().role().isPresent() && group.owner()
@@ -68,10 +70,35 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                         .filter(_ -> copy.isKept() && !CopyStates.isIn(state, group, node, CopyReport.Phase.EMPTY)),
                 Optional.of("its configuration files differ from the primary's")
                         .filter(_ -> differs(state, group, report)),
-                Optional.of("runs the previous definition").filter(_ -> RollingUpdate.isOutdated(group, child)));
+                Optional.of("runs the previous definition").filter(_ -> RollingUpdate.isOutdated(group, child)),
+                killAtExpiry(state, group, child).map(when -> when + ", which loses what it has not written to disk"));
         return new CopyView(node, group.spec().everyNode() ? Role.NONE : owns ? Role.PRIMARY : Role.STANDBY, condition,
                 copy.isInSync() && !CopyStates.policy(group).asynchronous() && !hasOtherData(copy),
                 details.flatMap(Optional::stream).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")));
+    }
+
+    static Optional<String> volumeFault(CopyReport report) {
+        return switch (report.details().volume()) {
+            case WORKS -> Optional.empty();
+            case STALLED -> Optional.of("its data volume does not respond");
+            case FAILS -> Optional.of("its data volume refuses writes");
+        };
+    }
+
+    /// Why a loss of the quorum kills the copy; empty if it stays frozen. Below the level, only a loss of data is shown.
+    private static Optional<String> killAtExpiry(State state, Group group, Group child) {
+        if (group.spec().role().isEmpty() || SuspensionTerms.of(state, child).unlimited()
+                && child.epochState().obstacle().filter(StopReason.WATCHDOG::equals).isEmpty()) {
+            return Optional.empty();
+        }
+        if (child.epochState().obstacle().filter(StopReason.WATCHDOG::equals).isPresent()) {
+            return Optional.of("its node has a watchdog, so any loss of the quorum kills it");
+        }
+        var when = "a loss of the quorum kills it after " + Times.period(SuspensionTerms.of(state, child).limitMillis());
+        return group.spec().suspendLimitMillis().isPresent()
+                ? Optional.of("by its group's suspend_limit, " + when)
+                : Optional.of("until the upgrade is finished, " + when)
+                        .filter(_ -> CopyStates.policy(group).asynchronous());
     }
 
     /// The set keeps a member whose data is gone, or being replaced, while it cannot do without it.
@@ -126,11 +153,11 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
         };
     }
 
-    /// Older levels and older copies have only the note. PostgreSQL also has notes while it streams.
+    /// Older levels have only the note.
     private static boolean isCatchingUp(State state, Group group, CopyReport report) {
-        return report.details().catchingUp() || (!report.details().note().isEmpty()
-                && (!CopyStates.keepsLastWrites(state, group)
-                        || group.spec().replicated().orElseThrow().engine() instanceof Replicated.Driven));
+        return CopyStates.keepsLastWrites(state, group)
+                ? report.details().catchingUp()
+                : !report.details().note().isEmpty();
     }
 
     private static boolean differs(State state, Group group, Optional<CopyReport> report) {

@@ -153,6 +153,14 @@ public final class OwnLife {
         this.self = self;
     }
 
+    /// Whether a parked guard may thaw its groups.
+    ///
+    /// @param state of a linearizable read that began after the guard's request
+    public static boolean isCurrent(State state, NodeName self, long incarnation) {
+        return state.node(self).filter(node -> node.life().equals(new Life.Up(incarnation)) && !node.leaseRevoked())
+                .isPresent();
+    }
+
     /// Everything that was acknowledged before this daemon started is applied here.
     public void ready() {
         ready = true;

@@ -30,9 +30,11 @@ public final class CopyEligibility {
         if (!owns && lagsBehindWorkingPrimary(state, group, node.name())) {
             return Optional.of(new Finding(Rule.COPY_STARTING, MessageCode.HAS_LAGGING_COPY.of(), ""));
         }
-        var switchover = Switchover.finding(state, group, node.name());
-        if (switchover.isPresent()) {
-            return switchover;
+        var handover = CopyStates.undemoted(state, group).filter(_ -> group.desired() == Group.Desired.ONLINE)
+                .map(former -> new Finding(Rule.COPY_STARTING, MessageCode.AWAITS_DEMOTION.of(former), ""))
+                .or(() -> Switchover.finding(state, group, node.name()));
+        if (handover.isPresent()) {
+            return handover;
         }
         if (!ChildGroups.isExpected(state, child) || child.desired() == Group.Desired.OFFLINE
                 || CopyStates.isIn(state, group, node.name(), CopyReport.Phase.STANDBY)

@@ -6,6 +6,7 @@ import io.fci.core.state.Group;
 import io.fci.core.state.Life;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.PauseState;
 import io.fci.core.state.RequirementResult;
@@ -46,7 +47,10 @@ public final class Failbacks {
                 .findFirst()
                 .map(state.nodes()::get)
                 .filter(node -> backSince(node, group) > group.history().settled().orElse(owned.epoch()))
-                .map(node -> back(node, group, failback.stableMillis()));
+                .map(node -> back(node, group, failback.stableMillis()))
+                .map(back -> new Return(back.to(), Math.max(back.due(),
+                        Switchover.retryAt(state, group, last -> last.cause() == Operation.Cause.FAILBACK)),
+                        back.losses()));
     }
 
     /// It runs well, and nothing else is being done with it: going back is never a reason to interrupt.

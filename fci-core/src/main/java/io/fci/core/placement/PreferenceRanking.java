@@ -5,6 +5,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NodeRequirement;
+import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.RequirementResult;
 import io.fci.core.state.State;
@@ -61,7 +62,8 @@ public final class PreferenceRanking {
                 .filter(node -> ownerChanged || Failbacks.backSince(state.nodes().get(node), group) > settled
                         || results(state, group, node)
                                 .anyMatch(result -> result.passing() && result.revision() > settled))
-                .map(node -> new Move(node, stableAt(state, group, node)));
+                .map(node -> new Move(node, Math.max(stableAt(state, group, node),
+                        Switchover.retryAt(state, group, last -> last.cause() == Operation.Cause.REQUIREMENT_FAILED))));
     }
 
     private static boolean mayMove(State state, Group group) {

@@ -20,7 +20,6 @@ import java.util.Optional;
 public final class RollingUpdate {
     /// A process without a health check is online as soon as it runs, even if it is about to exit.
     private static final long STABLE_MILLIS = 3_000;
-    private static final long RETRY_MILLIS = 60_000;
     private static final long NEVER = Long.MAX_VALUE;
 
     private RollingUpdate() {}
@@ -91,15 +90,12 @@ public final class RollingUpdate {
                 : Optional.empty();
     }
 
-    /// A primary returns if no standby has its last writes, and each attempt to move it is an outage.
+    /// A primary returns if no standby has its last writes.
     private static long retryAt(State state, Group parent, Group child) {
         var node = Optional.of(ChildGroups.nodeOf(child));
-        return CopyStates.keepsLastWrites(state, parent) && parent.owner().map(Ownership.Owned::node).equals(node)
-                ? state.operation(parent.operation().orElse(-1))
-                        .filter(last -> last.kind() == Operation.Kind.MOVE && last.route().from().equals(node)
-                                && last.cause() == Operation.Cause.CONFIG_CHANGED)
-                        .map(last -> last.course().started().clusterTime() + RETRY_MILLIS).orElse(0L)
-                : 0;
+        return Switchover.retryAt(state, parent,
+                last -> last.kind() == Operation.Kind.MOVE && last.cause() == Operation.Cause.CONFIG_CHANGED
+                        && last.route().from().equals(node) && parent.owner().map(Ownership.Owned::node).equals(node));
     }
 
     private static boolean stays(Group group) {

@@ -10,14 +10,24 @@ import io.fci.core.state.Group;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Operation;
+import io.fci.core.state.Ownership;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// A planned change of an asynchronous primary loses no write: its successor must have reached its [FinalPosition].
 /// If no standby has, the former primary continues, or the group waits for it.
 public final class Switchover {
+    private static final long RETRY_MILLIS = 60_000;
+
     private Switchover() {}
+
+    /// The last primary. An asynchronous group has no other copy in sync, and an operator can change its last owner.
+    public static Optional<NodeName> former(Group group) {
+        return group.replication().inSync().stream().findFirst();
+    }
 
     /// Empty unless the group is between two primaries, and the former one can still supply its last writes.
     public static Optional<FinalPosition> required(State state, Group group) {
@@ -25,15 +35,17 @@ public final class Switchover {
         if (end.isEmpty() || group.owner().isPresent() || !CopyStates.policy(group).asynchronous()) {
             return Optional.empty();
         }
-        return group.lastOwner().filter(former -> ChildGroups.on(state, group, former).isPresent())
+        return former(group).filter(former -> ChildGroups.on(state, group, former).isPresent())
                 .flatMap(former -> end.filter(each -> each.persistence() != FinalPosition.Persistence.NONE
-                        || keepsItsMemory(state, group, former)));
+                        || keepsItsMemory(state, group, former, each)));
     }
 
-    /// A copy that has restarted reports no final position.
-    private static boolean keepsItsMemory(State state, Group group, NodeName former) {
+    /// A copy that has restarted has neither a final position nor a term.
+    private static boolean keepsItsMemory(State state, Group group, NodeName former, FinalPosition end) {
         return !Shutdown.isMarked(state, state.nodes().get(former)) && CopyStates.report(state, group, former)
-                .filter(report -> report.phase() == Phase.STANDBY && report.details().end().isPresent()).isPresent();
+                .filter(report -> report.phase() != Phase.STOPPED && (report.details().end().isPresent()
+                        || report.offer().filter(end::isReachedBy).isPresent()))
+                .isPresent();
     }
 
     /// Why the copy cannot be the next primary; empty if the final position does not decide that.
@@ -42,7 +54,7 @@ public final class Switchover {
         if (end.isEmpty()) {
             return Optional.empty();
         }
-        var former = group.lastOwner().orElseThrow();
+        var former = former(group).orElseThrow();
         var offer = offer(state, group, node);
         if (node.equals(former)) {
             return Optional.of(new Finding(Rule.COPY_STARTING, MessageCode.HAS_NO_POSITION.of(), ""))
@@ -56,21 +68,22 @@ public final class Switchover {
                             .map(_ -> new Finding(Rule.NO_COMPLETE_COPY, doubt, ""));
         }
         if (!end.get().isKnown()) {
-            return Optional.of(new Finding(runs(state, group, former) ? Rule.COPY_STARTING : Rule.NO_COMPLETE_COPY,
+            return Optional.of(new Finding(isWanted(state, group, former) ? Rule.COPY_STARTING : Rule.NO_COMPLETE_COPY,
                     MessageCode.MAY_LACK_LAST_WRITES.of(former), ""));
         }
-        return Optional.of(new Finding(Rule.NO_COMPLETE_COPY, MessageCode.LACKS_LAST_WRITES.of(former), ""))
+        // A restarted copy may have forgotten its term.
+        var lacks = offer.get().position().term() == 0 ? MessageCode.MAY_LACK_LAST_WRITES : MessageCode.LACKS_LAST_WRITES;
+        return Optional.of(new Finding(Rule.NO_COMPLETE_COPY, lacks.of(former), ""))
                 .filter(_ -> !end.get().isReachedBy(offer.get()));
     }
 
-    /// Whether the former primary may continue although its node is paused, because no standby has its last writes.
-    static boolean overridesPause(State state, Group group, Node node) {
-        return required(state, group).filter(end -> group.lastOwner().equals(Optional.of(node.name()))
-                && CopyStates.report(state, group, node.name()).flatMap(report -> report.details().end()).isPresent()
-                && runs(state, group, node.name()) && !mayBeStopped(state, group, node)
-                && group.replication().copies().keySet().stream().filter(other -> !other.equals(node.name()))
-                        .flatMap(other -> offer(state, group, other).stream()).noneMatch(end::isReachedBy))
-                .isPresent();
+    /// Whether the former primary may continue although its node is paused, because no other copy can take over.
+    public static boolean overridesPause(State state, Group group, Node node) {
+        return required(state, group).isPresent() && former(group).equals(Optional.of(node.name()))
+                && isWanted(state, group, node.name()) && !mayBeStopped(state, group, node)
+                && group.replication().copies().keySet().stream()
+                        .noneMatch(other -> !other.equals(node.name()) && offer(state, group, other).isPresent()
+                                && Placement.eligible(state, group.name(), group.spec(), other));
     }
 
     /// Whether the primary has to leave the node even if no standby can take over without a loss. A shutdown cannot be
@@ -81,16 +94,26 @@ public final class Switchover {
                         other -> !other.equals(node.name()) && CopyStates.isCurrentStandby(state, group, other)));
     }
 
-    /// Whether the former primary's copy must keep running: until the log has its final position, and then until a
-    /// successor is chosen.
+    /// Whether the former primary's copy must keep running: until the log knows of its demotion, and with a final
+    /// position until a successor is chosen.
     public static boolean needsCopy(State state, Group group, Node node) {
-        if (!CopyStates.keepsLastWrites(state, group) || group.owner().isPresent()
-                || group.desired() == Group.Desired.OFFLINE || !group.lastOwner().equals(Optional.of(node.name()))) {
-            return false;
-        }
-        return (node.reports() && CopyStates.isIn(state, group, node.name(), Phase.PRIMARY))
+        return (node.reports() && CopyStates.undemoted(state, group).equals(Optional.of(node.name())))
                 || (group.deferredStart().isPresent() && required(state, group).isPresent()
-                        && !Shutdown.isMarked(state, node));
+                        && former(group).equals(Optional.of(node.name())) && !Shutdown.isMarked(state, node));
+    }
+
+    /// The cluster time before which FCI does not repeat a move. It may miss its target again, and is an outage.
+    ///
+    /// @param similar selects the group's last operation
+    static long retryAt(State state, Group group, Predicate<Operation> similar) {
+        return state.operation(group.operation().orElse(-1)).filter(_ -> CopyStates.keepsLastWrites(state, group))
+                .filter(similar).map(last -> last.course().started().clusterTime() + RETRY_MILLIS).orElse(0L);
+    }
+
+    /// Whether its copy runs, or is being restarted.
+    private static boolean isWanted(State state, Group group, NodeName node) {
+        return ChildGroups.on(state, group, node).flatMap(Group::owner)
+                .filter(owner -> owner.intent() instanceof Ownership.Intent.Run).isPresent();
     }
 
     private static boolean runs(State state, Group group, NodeName node) {

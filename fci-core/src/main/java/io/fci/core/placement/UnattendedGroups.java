@@ -7,8 +7,10 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
 import io.fci.core.state.Ownership.Next;
 import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /// Chooses the groups that the guard of a node without a working daemon must stop. The choice is not stored, so a group
@@ -32,7 +34,7 @@ public final class UnattendedGroups {
                 if (intent instanceof Intent.Stop || (mayLeave(group, intent) && hasSuccessor(state, group, node))) {
                     chosen.add(copy.get());
                 }
-            } else if (mustStop(intent)) {
+            } else if (mustStop(intent) || blocksPromotion(state, group, node)) {
                 chosen.add(group);
             } else if (mayLeave(group, intent) && hasSuccessor(state, group, node)
             // Two groups that are kept apart may count on the same free node, so they leave one at a time.
@@ -42,6 +44,16 @@ public final class UnattendedGroups {
             }
         });
         return chosen.stream().distinct().toList();
+    }
+
+    /// Whether it is a copy that has outlived its primary role, and that a standby is waiting to replace.
+    private static boolean blocksPromotion(State state, Group group, NodeName node) {
+        return group.name().isChild() && state.group(group.name().root())
+                .filter(parent -> parent.desired() == Group.Desired.ONLINE
+                        && CopyStates.undemoted(state, parent).equals(Optional.of(node))
+                        && CopyEligibility.starting(state, parent).stream()
+                                .anyMatch(other -> !other.equals(node) && CopyStates.isCurrentStandby(state, parent, other)))
+                .isPresent();
     }
 
     /// A stop without a target was ordered whether or not the group can start elsewhere.

@@ -24,9 +24,10 @@ import java.util.stream.Stream;
 /// @param stopOrder dependants first
 /// @param serviceRecorded the log knows that the group has requested a service from systemd or Docker
 /// @param mustExit an exiting process may still write to storage that a successor uses
+/// @param unlimited it stays frozen beyond its limit
 public record GuardTerms(long suspendLimitMillis, boolean fenced, List<Stop> stopOrder, boolean serviceRecorded,
-        boolean mustExit) {
-    public static final GuardTerms KILL_AT_EXPIRY = new GuardTerms(0, false, List.of(), false, true);
+        boolean mustExit, boolean unlimited) {
+    public static final GuardTerms KILL_AT_EXPIRY = new GuardTerms(0, false, List.of(), false, true, false);
 
     /// Bounds a stop that systemd times by the unit's own `TimeoutStopSec=`, which may be infinite.
     public static final long MAX_UNIT_STOP_MILLIS = 3_600_000;
@@ -58,7 +59,8 @@ public record GuardTerms(long suspendLimitMillis, boolean fenced, List<Stop> sto
                         .map(GuardTerms::stop)
                         .limit(MAX_STOPS).toList(),
                 group.hasOutsideService(),
-                runsAgent || kinds.stream().anyMatch(kind -> kind instanceof FileSystem disk && disk.isWritable()));
+                runsAgent || kinds.stream().anyMatch(kind -> kind instanceof FileSystem disk && disk.isWritable()),
+                suspension.unlimited());
     }
 
     /// Either may have mounted anything.

@@ -35,6 +35,9 @@ public final class Upkeep {
 
     /// How often a stop by the guard is looked at, to notice that it is slow.
     private static final long STOPPING_LOOK_MILLIS = 1_000;
+    private static final long DEMOTION_LOOK_MILLIS = 50;
+    /// The part of a shutdown that a copy keeps for its own stop.
+    private static final long COPY_STOP_MILLIS = 15_000;
 
     private final NodeName self;
     private final List<Deed> deeds = new ArrayList<>();
@@ -47,6 +50,7 @@ public final class Upkeep {
     private OptionalLong lease = OptionalLong.empty();
     /// Nothing is to run here any more.
     private boolean ending;
+    private boolean demotionsAreLate;
     private boolean needsNewIncarnation;
     /// When the last process is ended by force; empty: each has the time of its policy.
     private OptionalLong latest = OptionalLong.empty();
@@ -296,10 +300,18 @@ public final class Upkeep {
 
     private Orders orders(State state, GroupName group) {
         var orders = Orders.of(state, self, group).stopping(notices::isStopped);
-        return ending ? orders.withoutRuns() : orders;
+        return ending && !awaitsDemotion(state, group) ? orders.withoutRuns() : orders;
+    }
+
+    /// In a shutdown, an asynchronous copy stops after its primary role, because only a demotion gives its final position.
+    private boolean awaitsDemotion(State state, GroupName group) {
+        return !demotionsAreLate && group.isChild() && !picture.of(group).isEmpty() && !picture.of(group.root()).isEmpty()
+                && Feature.LOSSLESS_SWITCHOVERS.isIn(state) && state.group(group.root())
+                        .flatMap(parent -> parent.spec().replicated()).filter(data -> data.policy().asynchronous()).isPresent();
     }
 
     private void act(State state, GroupName group, long incarnation, long now) {
+        demotionsAreLate |= ending && latest.isPresent() && now >= latest.getAsLong() - COPY_STOP_MILLIS;
         var orders = orders(state, group);
         var ordered = orders.groups().stream().map(Orders.GroupOrder::key).toList();
         picture.forgetClosed(group, ordered);
@@ -335,7 +347,8 @@ public final class Upkeep {
         }));
         correct(state, observed, now);
         if (!orders.groups().isEmpty() || !observed.held().isEmpty()) {
-            agenda.plan(group, Reconcile.nextLook(orders, observed, now, now + IDLE_MILLIS));
+            agenda.plan(group, Reconcile.nextLook(orders, observed, now,
+                    now + (ending && awaitsDemotion(state, group) ? DEMOTION_LOOK_MILLIS : IDLE_MILLIS)));
         }
     }
 

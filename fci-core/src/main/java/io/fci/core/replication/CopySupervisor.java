@@ -4,14 +4,17 @@ import io.fci.core.command.Command;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Names;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.Replication;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.Times;
+import java.util.List;
 import java.util.Optional;
 
 /// Follows one process of a copy: what the log is told about it, which changes of the set it proposes as the primary,
@@ -30,6 +33,7 @@ public final class CopySupervisor {
     private long progressAt;
     private long notedAt;
     private long othersMissingAt;
+    private long irreplaceableAt;
 
     public CopySupervisor(NodeName self, long now) {
         this.self = self;
@@ -37,6 +41,7 @@ public final class CopySupervisor {
         this.healthyAt = now;
         this.progressAt = now;
         this.othersMissingAt = now;
+        this.irreplaceableAt = now;
         this.notedAt = now - NOTE_INTERVAL_MILLIS;
     }
 
@@ -49,9 +54,12 @@ public final class CopySupervisor {
                 || status.filter(last -> isPromoting(last) && last.position().equals(next.position())).isEmpty()) {
             progressAt = now;
         }
+        // A server needs time to recover from a stall, so it gets its whole timeouts again.
+        boolean returned = status.filter(CopySupervisor::isStalled).isPresent() && !isStalled(next);
         status = Optional.of(next);
         heardAt = now;
-        if (next.trouble().isEmpty()) {
+        progressAt = returned ? now : progressAt;
+        if (next.trouble().isEmpty() || returned) {
             healthyAt = now;
         }
         long epoch = ownEpoch(group).orElse(0L);
@@ -59,9 +67,16 @@ public final class CopySupervisor {
             plannedEpoch = epoch;
             planner = new SetPlanner();
         }
-        if (epoch != 0) {
+        if (isStalled(next) && !next.trouble().isEmpty()) {
+            // The positions may be old, and say nothing about the standbys.
+            planner.paused();
+        } else if (epoch != 0) {
             planner.observe(group, next, now);
         }
+    }
+
+    private static boolean isStalled(CopyStatus status) {
+        return status.details().volume() == CopyReport.Volume.STALLED;
     }
 
     private static boolean isPromoting(CopyStatus status) {
@@ -120,6 +135,9 @@ public final class CopySupervisor {
         var note = current.trouble().isEmpty() ? details.note() : current.trouble();
         var shown = note.length() > CopyReport.MAX_TEXT ? Names.beginning(note, CopyReport.MAX_TEXT) : note;
         boolean asynchronous = CopyStates.keepsLastWrites(state, group);
+        // A copy that has run since an earlier release has only its note.
+        boolean catchingUp = details.catchingUp() || (current.phase() == Phase.STANDBY && !details.note().isEmpty()
+                && group.spec().replicated().orElseThrow().engine() instanceof Replicated.Driven);
         // A standby that streams again is reported at once, because moves wait for that.
         boolean recovered = current.phase() == Phase.STANDBY && note.isEmpty();
         return new CopyReport(epoch, attempt, current.run(), current.phase(), current.dataId(), current.offer(),
@@ -127,22 +145,48 @@ public final class CopySupervisor {
                         planner.stalledMillis() >= CopyStates.policy(group).standbyTimeoutMillis(),
                         details.configuration(),
                         settled.filter(_ -> !recovered).map(CopyReport.Details::note).orElse(shown),
-                        asynchronous && details.catchingUp() && settled.map(CopyReport.Details::catchingUp).orElse(true),
+                        asynchronous && catchingUp && settled.map(CopyReport.Details::catchingUp).orElse(true),
                         details.end().filter(
-                                end -> asynchronous && end.position().term() == group.replication().term().number())));
+                                end -> asynchronous && end.position().term() == group.replication().term().number()),
+                        Feature.VOLUME_PROBES.isIn(state) ? details.volume() : CopyReport.Volume.WORKS));
     }
 
     /// Why the copy's processes have to be killed; empty if they work.
-    public Optional<String> hang(Group group, long now) {
+    public Optional<String> hang(State state, Group group, long now) {
+        irreplaceableAt = hasBetterCopies(state, group) ? irreplaceableAt : now;
         if (now - heardAt >= FAILURE_MILLIS) {
             return Optional.of("the copy has not responded for " + Times.period(FAILURE_MILLIS));
         }
+        boolean stalled = Feature.VOLUME_PROBES.isIn(state) && status.filter(CopySupervisor::isStalled).isPresent();
+        if (stalled && now - irreplaceableAt < FAILURE_MILLIS) {
+            // A kill would not end it, and a restart would meet the same volume.
+            return Optional.empty();
+        }
         if (heardAt - healthyAt >= FAILURE_MILLIS) {
-            return Optional.of(status.orElseThrow().trouble() + ", for " + Times.period(FAILURE_MILLIS));
+            return Optional.of(stalled
+                    ? "its data volume has not responded for " + Times.period(FAILURE_MILLIS) + ", while those of other copies work"
+                    : status.orElseThrow().trouble() + ", for " + Times.period(FAILURE_MILLIS));
         }
         long timeout = group.spec().role().orElseThrow().policy().startTimeoutMillis();
         return Optional.of("its promotion has made no progress for " + Times.period(timeout))
                 .filter(_ -> heardAt - progressAt >= timeout);
+    }
+
+    /// Whether this is a stalled primary without which the other copies could commit. The log must have its own stall,
+    /// which shows that it would have theirs too.
+    private boolean hasBetterCopies(State state, Group group) {
+        if (ownEpoch(group).isEmpty() || CopyStates.report(state, group, self)
+                .filter(report -> report.details().volume() == CopyReport.Volume.STALLED).isEmpty()) {
+            return false;
+        }
+        var others = followers(state, group).stream().filter(node -> state.nodes().get(node).reports()).toList();
+        return others.size() >= CopyStates.minCopies(state, group) && others.stream().anyMatch(
+                node -> CopyStates.isCurrentStandby(state, group, node) && !CopyStates.isCatchingUp(state, group, node));
+    }
+
+    private List<NodeName> followers(State state, Group group) {
+        return ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf)
+                .filter(node -> !node.equals(self) && mayFollowAnother(state, group, node)).toList();
     }
 
     /// Whether the owner's role is online: until its own commit has returned, clients could see what the next failover
@@ -172,8 +216,7 @@ public final class CopySupervisor {
             return Optional.of("its copy no longer has the data for which it was chosen");
         }
         // Another primary helps only if the other copies could commit without this one.
-        var others = ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf)
-                .filter(node -> !node.equals(self) && mayFollowAnother(state, group, node)).toList();
+        var others = followers(state, group);
         if (others.size() < CopyStates.minCopies(state, group)
                 || others.stream().noneMatch(node -> CopyStates.isCurrentStandby(state, group, node))) {
             // A standby that returns needs time to connect, however long commits have waited for it.
@@ -189,7 +232,8 @@ public final class CopySupervisor {
     /// A rebuild has a note only while its attempts fail, perhaps because it cannot reach this primary. One that makes
     /// progress does not count, since a failover would restart it.
     private static boolean mayFollowAnother(State state, Group group, NodeName node) {
-        return CopyStates.report(state, group, node).filter(report -> switch (report.phase()) {
+        return CopyStates.report(state, group, node).filter(report -> report.details().volume() == CopyReport.Volume.WORKS)
+                .filter(report -> switch (report.phase()) {
             case STANDBY -> true;
             case REWINDING, CLONING -> !report.details().note().isEmpty();
             case EMPTY, STARTING, PRIMARY, STOPPED -> false;

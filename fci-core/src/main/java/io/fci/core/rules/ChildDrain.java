@@ -35,6 +35,10 @@ final class ChildDrain {
         if (Switchover.needsCopy(state, parent, state.nodes().get(node))) {
             return true;
         }
+        if (Switchover.overridesPause(state, parent, state.nodes().get(node))) {
+            stays.accept(MessageCode.HAS_LAST_WRITES.of(parent.name()));
+            return false;
+        }
         boolean hasPrimary = parent.owner().isPresent();
         boolean awaitsPrimary = !hasPrimary && parent.desired() == Group.Desired.ONLINE
                 && Feature.DRAINS_DURING_FAILOVER.isIn(state);

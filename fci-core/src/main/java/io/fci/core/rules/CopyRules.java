@@ -244,7 +244,7 @@ public final class CopyRules {
         return group.withReplication(
                 next.with(node, next.copy(node).as(Membership.IN_SYNC, report.dataId()).withDiscard(Optional.empty()))
                         .withVersion(turn.revision())
-                        .withTerm(Replication.Term.of(highest + 1, report.run())));
+                        .withTerm(Replication.Term.of(highest + 1, report.run()).withEnd(next.term().end())));
     }
 
     /// A demoted or restarted primary needs a new epoch, even on the same node. This takes nothing from the failover

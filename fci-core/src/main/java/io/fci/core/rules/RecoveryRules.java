@@ -79,7 +79,9 @@ public final class RecoveryRules {
     /// A suspended node of the former cluster resumes if its acceptors return within its limit. Cluster time does not
     /// count until the recovered cluster has a leader.
     private static void holdStarts(Turn turn, State before) {
-        long limit = longestHeldLimit(before);
+        // The former cluster may have reached a level with unlimited copies since the source was saved.
+        boolean replicated = before.groups().parents().anyMatch(group -> group.spec().role().isPresent());
+        long limit = Math.max(longestHeldLimit(before), replicated ? SuspensionTerms.COPY_MILLIS : 0);
         long millis = Math.max(limit == 0 ? 0 : MAX_LEASE_MILLIS + limit,
                 before.suspensions().startsFrom() - turn.now());
         if (millis > 0) {

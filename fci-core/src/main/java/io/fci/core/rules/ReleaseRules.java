@@ -49,6 +49,7 @@ public final class ReleaseRules {
             stoppedByGuard(turn, stopped, owned, c.byGuard().get());
             return;
         }
+        stopped = SwitchoverRules.released(turn, stopped, c.node());
         var next = ((Intent.Stop) owned.intent()).next();
         boolean untracked = stopped.hasUntrackedWork();
         var free = untracked && !mayRestartInPlace(turn.state(), stopped, owned.node(), next)

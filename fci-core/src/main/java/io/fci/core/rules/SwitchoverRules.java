@@ -2,7 +2,9 @@ package io.fci.core.rules;
 
 import io.fci.core.placement.Finding;
 import io.fci.core.placement.Shutdown;
+import io.fci.core.placement.Switchover;
 import io.fci.core.placement.Verdicts;
+import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Drain;
 import io.fci.core.state.FinalPosition;
@@ -22,16 +24,30 @@ final class SwitchoverRules {
     /// @param group with the node's previous report
     static Replication.Term reported(Turn turn, Group group, NodeName node, CopyReport report) {
         var term = group.replication().term();
-        if (!CopyStates.keepsLastWrites(turn.state(), group) || !group.lastOwner().equals(Optional.of(node))) {
+        if (!CopyStates.keepsLastWrites(turn.state(), group) || !Switchover.former(group).equals(Optional.of(node))) {
             return term;
         }
         var copy = group.replication().copy(node);
+        var last = copy.report().filter(each -> each.phase() != CopyReport.Phase.PRIMARY);
+        // A server that has crashed also has an unknown position, but its copy stops instead of starting it again.
         var demoted = report.details().end().filter(end -> end.position().term() == term.number()
-                && !copy.report().flatMap(last -> last.details().end()).equals(Optional.of(end))
+                && (end.isKnown() || report.phase() == CopyReport.Phase.STARTING)
+                && !last.flatMap(each -> each.details().end()).equals(Optional.of(end))
                 && isPlanned(turn, group, node));
         boolean starts = report.phase() == CopyReport.Phase.STARTING || report.phase() == CopyReport.Phase.STOPPED;
         return term.withEnd(demoted.or(term::end).filter(_ -> starts || report.dataId().equals(copy.dataId()))
                 .flatMap(end -> report.offer().map(offer -> confirmed(end, offer)).orElse(Optional.of(end))));
+    }
+
+    /// The owner has stopped the role in order. If it had to kill the copy for that, no final position will follow.
+    static Group released(Turn turn, Group group, NodeName node) {
+        var replication = group.replication();
+        var term = replication.term();
+        return replication.copy(node).report().filter(report -> report.phase() == CopyReport.Phase.PRIMARY
+                || report.phase() == CopyReport.Phase.STOPPED).flatMap(report -> report.details().end())
+                .filter(end -> CopyStates.keepsLastWrites(turn.state(), group) && term.end().isEmpty()
+                        && end.position().term() == term.number() && isPlanned(turn, group, node))
+                .map(end -> group.withReplication(replication.withTerm(term.withEnd(Optional.of(end))))).orElse(group);
     }
 
     /// After a failure the group may lose writes, and must not wait for its former primary. An offline group stops all
@@ -46,11 +62,12 @@ final class SwitchoverRules {
 
     /// Empty if the former primary has lost its last writes. A restarted copy may know its offset but not its term.
     private static Optional<FinalPosition> confirmed(FinalPosition end, CopyReport.Offer offer) {
-        if (!end.isKnown() && offer.position().term() == end.position().term()) {
-            return Optional.of(new FinalPosition(offer.position(), end.persistence()));
+        long term = end.position().term();
+        boolean complete = end.persistence() == FinalPosition.Persistence.ALWAYS;
+        if (!end.isKnown() && (!complete || offer.position().term() == term)) {
+            return Optional.of(new FinalPosition(new CopyPosition(term, offer.position().offset()), end.persistence()));
         }
-        return Optional.of(end).filter(_ -> end.persistence() == FinalPosition.Persistence.ALWAYS
-                || offer.position().offset() >= end.position().offset());
+        return Optional.of(end).filter(_ -> complete || offer.position().offset() >= end.position().offset());
     }
 
     /// Whether this drain has moved the group once already. Each repetition would be another outage.

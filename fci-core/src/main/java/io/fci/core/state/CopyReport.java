@@ -19,6 +19,12 @@ public record CopyReport(long epoch, int attempt, String run, Phase phase, Strin
         EMPTY, STARTING, STANDBY, REWINDING, CLONING, PRIMARY, STOPPED
     }
 
+    /// The result of a synced write to the copy's data volume. The names are stored.
+    public enum Volume {
+        /// Also of a copy that has no probe.
+        WORKS, STALLED, FAILS
+    }
+
     /// @param highestTerm that the copy has heard of; after a recovery it may exceed the term in the log
     public record Offer(CopyPosition position, long highestTerm) {}
 
@@ -28,13 +34,17 @@ public record CopyReport(long epoch, int attempt, String run, Phase phase, Strin
     /// @param configuration a digest of the user's configuration files; may be empty
     /// @param note for operators
     /// @param catchingUp a standby does not stream from the primary
-    /// @param end of the last term in which this process was an asynchronous primary
+    /// @param end of the last term in which this process was an asynchronous primary; unknown until its demotion
     public record Details(int port, long backlogBytes, boolean commitsWait, String configuration, String note,
-            boolean catchingUp, Optional<FinalPosition> end) {
+            boolean catchingUp, Optional<FinalPosition> end, Volume volume) {
         public static final Details NONE = new Details(0, 0, false, "", "");
 
         public Details(int port, long backlogBytes, boolean commitsWait, String configuration, String note) {
-            this(port, backlogBytes, commitsWait, configuration, note, false, Optional.empty());
+            this(port, backlogBytes, commitsWait, configuration, note, false, Optional.empty(), Volume.WORKS);
+        }
+
+        public Details with(Volume next) {
+            return new Details(port, backlogBytes, commitsWait, configuration, note, catchingUp, end, next);
         }
     }
 }

@@ -160,7 +160,12 @@ public enum Feature {
     /// A move that interrupts a failover does not count the time for which the new primary has served.
     OUTAGES_WITHOUT_SERVING_TIME(5),
     /// The operation after a lease expiry says why its group was not suspended, also if the incarnation ended.
-    KILL_REASONS(5);
+    KILL_REASONS(5),
+    /// A copy stays frozen for as long as its node has no lease, unless its group has a limit of its own. It can
+    /// therefore outlive its role, and no other copy is promoted until it is demoted, stopped or lost.
+    UNLIMITED_COPIES(5),
+    /// Copies report the state of their data volume, and a stalled one is replaced only if others could do better.
+    VOLUME_PROBES(5);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -12,9 +12,9 @@ public record FinalPosition(CopyPosition position, Persistence persistence) {
         ALWAYS
     }
 
-    /// Of a server that was killed, and that learns its position only from its recovery.
-    public static FinalPosition unknown(long term) {
-        return new FinalPosition(new CopyPosition(term, UNKNOWN_OFFSET), Persistence.ALWAYS);
+    /// Of a server that still writes, or that was killed.
+    public static FinalPosition unknown(long term, Persistence persistence) {
+        return new FinalPosition(new CopyPosition(term, UNKNOWN_OFFSET), persistence);
     }
 
     public boolean isKnown() {

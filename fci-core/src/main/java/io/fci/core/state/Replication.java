@@ -22,7 +22,7 @@ public record Replication(SortedMap<NodeName, Copy> copies, long version, Term t
     /// @param run the only run of the owner's server that may be promoted in this term
     /// @param fork where the term begins; empty until the owner has promoted its copy
     /// @param avoid an owner whose commits were stuck, and that is therefore the last choice for the next term
-    /// @param end where its primary stopped for a planned change
+    /// @param end where the last promoted primary stopped for a planned change
     public record Term(long number, String run, Optional<CopyPosition> fork, Optional<NodeName> avoid,
             Optional<FinalPosition> end) {
         public static Term of(long number, String run) {
@@ -30,7 +30,7 @@ public record Replication(SortedMap<NodeName, Copy> copies, long version, Term t
         }
 
         public Term promotedAt(CopyPosition position) {
-            return new Term(number, run, Optional.of(position), Optional.empty(), end);
+            return new Term(number, run, Optional.of(position), Optional.empty(), Optional.empty());
         }
 
         public Term withAvoid(Optional<NodeName> node) {

@@ -11,7 +11,11 @@ import java.util.stream.Stream;
 /// @param limitMillis how long the group may stay suspended; 0 exactly if there is an obstacle
 /// @param fenced a successor waits for fencing or an operator, for the rest of this epoch
 /// @param obstacle why the group stops at expiry
-public record SuspensionTerms(long limitMillis, boolean fenced, Optional<Obstacle> obstacle) {
+/// @param unlimited a copy of replicated data outlasts `limitMillis`, after which its node is parked
+public record SuspensionTerms(long limitMillis, boolean fenced, Optional<Obstacle> obstacle, boolean unlimited) {
+    /// What an unlimited copy counts as. 0 would disable suspension and the acceptors' grace.
+    public static final long COPY_MILLIS = 30_000;
+
     /// @param resource the first one that cannot be suspended; empty if no resource is the cause
     public record Obstacle(Kind kind, Optional<ResourceName> resource) {}
 
@@ -38,7 +42,9 @@ public record SuspensionTerms(long limitMillis, boolean fenced, Optional<Obstacl
     public static SuspensionTerms of(State state, Group group, Collection<ResourceSpec> leftovers) {
         boolean fenced = group.takeover() != Takeover.LEASE;
         var own = group.spec().suspendLimitMillis();
-        long limit = own.orElse(state.settings().millis(ClusterSetting.SUSPEND_LIMIT));
+        boolean unlimited = group.name().isChild() && Feature.UNLIMITED_COPIES.isIn(state)
+                && state.group(group.name().root()).filter(SuspensionTerms::hasUnlimitedCopies).isPresent();
+        long limit = unlimited ? COPY_MILLIS : own.orElse(state.settings().millis(ClusterSetting.SUSPEND_LIMIT));
         Optional<Obstacle> obstacle;
         if (!Feature.SUSPENSION.isIn(state)) {
             obstacle = Optional.of(new Obstacle(Kind.FEATURE_LEVEL, Optional.empty()));
@@ -51,12 +57,18 @@ public record SuspensionTerms(long limitMillis, boolean fenced, Optional<Obstacl
                         Optional.empty()));
             }
         }
-        return new SuspensionTerms(obstacle.isPresent() ? 0 : limit, fenced, obstacle);
+        return new SuspensionTerms(obstacle.isPresent() ? 0 : limit, fenced, obstacle, unlimited && obstacle.isEmpty());
+    }
+
+    private static boolean hasUnlimitedCopies(Group parent) {
+        return parent.spec().role().isPresent() && parent.spec().suspendLimitMillis().isEmpty();
     }
 
     /// The longest limit of the cluster or any group, without scanning the groups. 0: nothing is ever suspended.
     public static long longestLimitMillis(State state) {
-        return Math.max(state.settings().millis(ClusterSetting.SUSPEND_LIMIT), state.groups().longestSuspendLimit());
+        long limit = Math.max(state.settings().millis(ClusterSetting.SUSPEND_LIMIT), state.groups().longestSuspendLimit());
+        return limit < COPY_MILLIS && Feature.UNLIMITED_COPIES.isIn(state)
+                && state.groups().parents().anyMatch(SuspensionTerms::hasUnlimitedCopies) ? COPY_MILLIS : limit;
     }
 
     private static Optional<Obstacle> obstacleOf(ResourceSpec resource, boolean fenced) {

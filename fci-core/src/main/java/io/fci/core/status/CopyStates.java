@@ -33,6 +33,23 @@ public final class CopyStates {
         return report(state, group, node).filter(report -> report.details().catchingUp()).isPresent();
     }
 
+    /// The node whose copy may still act as the primary, although the group has no owner.
+    public static Optional<NodeName> undemoted(State state, Group group) {
+        if (!Feature.UNLIMITED_COPIES.isIn(state) || group.owner().isPresent()) {
+            return Optional.empty();
+        }
+        // Unlike in a current report, a copy that is only ordered to stop counts.
+        return group.replication().copies().keySet().stream().filter(node -> group.replication().copy(node).report()
+                .filter(report -> report.phase() == CopyReport.Phase.PRIMARY && ChildGroups.on(state, group, node)
+                        .filter(child -> isAbout(report, child)).isPresent())
+                .isPresent()).findFirst();
+    }
+
+    private static boolean isAbout(CopyReport report, Group child) {
+        return child.owner().filter(owner -> owner.epoch() == report.epoch()).isPresent() && child.resources().values()
+                .stream().allMatch(each -> each.attempt() == report.attempt() && !each.rests());
+    }
+
     /// The size below which the set may not shrink.
     public static int minCopies(State state, Group group) {
         var policy = policy(group);
@@ -44,13 +61,8 @@ public final class CopyStates {
     /// Empty unless the copy runs, and the report is about its present start.
     public static Optional<CopyReport> report(State state, Group group, NodeName node) {
         return ChildGroups.on(state, group, node)
-                .flatMap(child -> group.replication().copy(node).report()
-                        .filter(report -> child.owner()
-                                .filter(owner -> owner.epoch() == report.epoch()
-                                        && owner.intent() instanceof Ownership.Intent.Run)
-                                .isPresent()
-                                && child.resources().values().stream()
-                                        .allMatch(each -> each.attempt() == report.attempt() && !each.rests())));
+                .flatMap(child -> group.replication().copy(node).report().filter(report -> isAbout(report, child)
+                        && child.owner().orElseThrow().intent() instanceof Ownership.Intent.Run));
     }
 
     public static boolean isIn(State state, Group group, NodeName node, CopyReport.Phase phase) {

@@ -66,8 +66,10 @@ public final class Wording {
             case HAS_NO_POSITION -> "has a copy that has not reported its position yet";
             case LACKS_LAST_WRITES -> "has a copy that lacks the last writes of {0}";
             case MAY_LACK_LAST_WRITES -> "has a copy that may lack the last writes of {0}";
-            case NO_STANDBY_CAUGHT_UP -> "{0} has returned, because no standby had its last writes; repeat the drain"
-                    + " when the copies have caught up";
+            case NO_STANDBY_CAUGHT_UP -> "{0} has returned, because no eligible standby had its last writes; repeat"
+                    + " the drain when the copies have caught up";
+            case HAS_LAST_WRITES -> "the copy of {0} is needed: no copy that could take over has its last writes";
+            case AWAITS_DEMOTION -> "must wait until the former primary on {0} is demoted or stopped";
             case HAS_STARTING_COPY -> "has a copy that is still starting{0}";
             case HAS_FAILED_COPY -> "has a copy that is not running: {0}";
             case NO_COMPLETE_COPY -> "no copy with every commit is available: {0}. {1}";

@@ -109,6 +109,7 @@ final class ToyCopy {
             upstream = upstream.filter(_ -> flaw == Flaw.KEEPS_ITS_UPSTREAM_WHEN_PROMOTED);
             phase = Phase.PRIMARY;
             term = order.term();
+            end = Optional.of(FinalPosition.unknown(term, Persistence.AT_STOP));
             fork = writes.size();
             committed = fork;
             writes.add(-term);
@@ -180,7 +181,8 @@ final class ToyCopy {
         }
         return new CopyStatus(run, phase, dataId, position, Optional.of(new CopyReport.Offer(position, term))
                 .filter(_ -> sealed), "",
-                new CopyReport.Details(0, 0, lead.isPresent() && committed < writes.size(), "", "", false, end),
+                new CopyReport.Details(0, 0, lead.isPresent() && committed < writes.size(), "", "", false, end,
+                        CopyReport.Volume.WORKS),
                 lead.map(each -> new CopyStatus.Primary(each.epoch(), new CopyPosition(term - 1, fork), claimedVersion,
                         committed > fork, false, true, followers)));
     }

@@ -66,6 +66,7 @@ record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pend
                 daemonChange.stopRequested(r.claim(), r.resource());
                 call.run(done((open, auth) -> steps.signal(open, r.resource(), r.signo(), auth)));
             }
+            case HandsRequest.Halt r -> call.stop(r.resource(), done((open, _) -> stops.halt(open, r.resource())));
             case HandsRequest.Kill r -> call.stop(r.resource(), done((open, _) -> {
                 starts.processes().kill(open, r.resource());
                 stops.removeAddresses(open, r.resource());

@@ -1,5 +1,6 @@
 package io.fci.guard.host;
 
+import io.fci.guard.containment.Cgroups;
 import io.fci.guard.containment.Containment;
 import io.fci.guard.containment.EscapePolicy;
 import java.io.FileOutputStream;
@@ -159,6 +160,11 @@ final class CgroupProcesses extends PlaceTree {
         // First, so that no process is moved back after the kill.
         killEscaped(place);
         killInside(place);
+    }
+
+    @Override
+    public void freeze(GroupEpoch of, String resource) throws IOException {
+        Cgroups.setFrozen(place(of, resource), true);
     }
 
     private void killEscaped(Path place) {

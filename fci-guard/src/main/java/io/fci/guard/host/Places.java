@@ -25,6 +25,9 @@ public interface Places {
 
     boolean running(GroupEpoch of, String resource) throws IOException;
 
+    /// For good. Does nothing on a machine without a freezer.
+    default void freeze(GroupEpoch of, String resource) throws IOException {}
+
     void kill(GroupEpoch of, String resource) throws IOException;
 
     /// Removes the resource's place; one that is not there is a success.

@@ -43,9 +43,13 @@ final class GroupSuspension {
         this.effects = effects;
     }
 
-    /// A recovered cluster waits for the roster's limit, so no group may exceed it.
+    /// A recovered cluster waits for the roster's limit, so only a parked node may exceed it.
     void maxLimit(long millis) {
         maxLimitNanos = groups.supportsSuspension() ? millis * MILLI : 0;
+    }
+
+    long maxLimitNanos() {
+        return maxLimitNanos;
     }
 
     boolean isEnabled() {
@@ -71,9 +75,11 @@ final class GroupSuspension {
     }
 
     private long limitNanos(OpenGroup group) {
-        return group.killAtExpiry().isPresent() || killed.contains(group.claim())
-                ? 0
-                : Math.min(maxLimitNanos, group.terms().suspendLimitMillis() * MILLI);
+        if (!isEnabled() || group.killAtExpiry().isPresent() || killed.contains(group.claim())) {
+            return 0;
+        }
+        long own = group.terms().killAfterMillis() * MILLI;
+        return group.terms().unlimited() ? own : Math.min(maxLimitNanos, own);
     }
 
     /// How long the incarnation may outlast its deadline: as long as any of its groups. A node without groups waits too,

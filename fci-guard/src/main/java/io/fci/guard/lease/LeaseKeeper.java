@@ -8,6 +8,7 @@ import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.ToDaemon;
+import io.fci.guard.protocol.ToGuard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +108,7 @@ public final class LeaseKeeper {
         reporter.stalled(lastRun, now);
         vitals.looked(lastRun, now);
         states.stalled(now - lastRun);
-        if (now - lastRun >= PAUSE_NANOS || states.isSuspended()) {
+        if (now - lastRun >= PAUSE_NANOS || (states.isSuspended() && !states.awaitsConfirmation())) {
             resumed = now;
         }
         lastRun = Math.max(lastRun, now);
@@ -340,6 +341,8 @@ public final class LeaseKeeper {
         var released = daemonWatch.released(group);
         if (released.isPresent()) {
             send(now, from, released.get());
+        } else if (states.awaitsConfirmation() && daemonWatch.request(group)) {
+            states.killForHandover(group);
         } else if (!states.isSuspended() && daemonWatch.request(group)) {
             effects.add(new MachineEffect.HandOver(group));
         }
@@ -397,6 +400,10 @@ public final class LeaseKeeper {
 
     public List<Effect> available(long now, Daemon from) {
         return obey(now, from, daemonWatch::available);
+    }
+
+    public List<Effect> confirmed(long now, Daemon from, ToGuard.Unpark confirmation) {
+        return obey(now, from, () -> states.confirmed(now, confirmation.incarnation(), confirmation.requestedNanos()));
     }
 
     /// The daemon knows what runs here, and manages it from now on.

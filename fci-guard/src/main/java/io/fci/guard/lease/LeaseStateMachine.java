@@ -1,6 +1,8 @@
 package io.fci.guard.lease;
 
+import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.Datagram;
+import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
@@ -16,7 +18,7 @@ import java.util.function.LongConsumer;
 /// |---|---|
 /// | to HELD | launcher's deadline, executor's deadline, gate, watchdog |
 /// | to SUSPENDED | hold requests, freeze; at the deadline: kill what cannot be suspended, close the gate, remove addresses |
-/// | back to HELD | launcher's deadline, executor's deadline, restore; then gate, thaw, release requests |
+/// | back to HELD | launcher's deadline, executor's deadline; unless [parked][Parking], restore; then gate, thaw, release requests |
 /// | to ENDED | withdraw the permission, starve the watchdog, kill, close the gate, tear down |
 final class LeaseStateMachine {
     /// A launcher that has not thawed its freezer after this long under a valid lease hangs.
@@ -36,6 +38,7 @@ final class LeaseStateMachine {
     private final DaemonConnection daemon;
     private final List<Effect> effects;
     private final LongConsumer beforeEnd;
+    private final Parking parking = new Parking();
     private boolean levelFour;
     private Optional<Suspension> suspension = Optional.empty();
     /// The gate is closed and the addresses are being removed.
@@ -77,6 +80,23 @@ final class LeaseStateMachine {
     /// True until the groups are thawed.
     boolean isSuspended() {
         return suspension.isPresent();
+    }
+
+    /// Whether a quorum answers, and the groups wait only for the daemon's confirmation.
+    boolean awaitsConfirmation() {
+        return parking.isParked() && state() == LeaseState.HELD;
+    }
+
+    /// The next renewal then restores the groups.
+    void confirmed(long now, long incarnation, long requestedNanos) {
+        if (incarnation == lease.holder().incarnation()) {
+            parking.confirm(now, requestedNanos);
+        }
+    }
+
+    /// A frozen group cannot stop gracefully.
+    void killForHandover(Claim group) {
+        groups.kill(group, GroupStopReason.HANDED_OVER);
     }
 
     private LeaseState state() {
@@ -137,6 +157,10 @@ final class LeaseStateMachine {
         }
         if (state() == LeaseState.SUSPENDED) {
             confirmFreeze();
+        } else if (awaitsConfirmation()) {
+            if (parking.isRequestDue(now)) {
+                daemon.report(new ToDaemon.Parked(lease.holder().incarnation(), now));
+            }
         } else if (restoringSince.isPresent() && now - restoringSince.getAsLong() >= RESTORE_NANOS) {
             end(now, suspension.orElseThrow().reason(), suspension.get().why()
                     + ", and the addresses were not restored within " + RESTORE_NANOS / 1_000 / MILLI + " s");
@@ -175,6 +199,7 @@ final class LeaseStateMachine {
             return;
         }
         groups.deadlineMoved(now, deadline());
+        parking.clockStopped(now);
         enforce(now);
         if (state() == LeaseState.SUSPENDED) {
             tellLauncher(now);
@@ -208,6 +233,10 @@ final class LeaseStateMachine {
             groups.freeze(now, deadline());
             nextCheck = now;
         }
+        if (state() == LeaseState.SUSPENDED && !parking.isParked() && isPastRosterLimit(now)) {
+            // The acknowledgement would move the deadline, and hide that.
+            enforce(now);
+        }
         boolean first = state() == LeaseState.ACQUIRING;
         if (lease.acknowledged(now, from, ack)) {
             renewed(now);
@@ -228,7 +257,8 @@ final class LeaseStateMachine {
         effects.add(new Effect.Permit(lease.holder().incarnation(), deadline));
         if (suspension.isEmpty()) {
             effects.add(new Effect.OpenUntil(deadline));
-        } else if (restoringSince.isEmpty() || now - restoreRequested >= profile.leaseNanos()) {
+        } else if (!parking.isParked()
+                && (restoringSince.isEmpty() || now - restoreRequested >= profile.leaseNanos())) {
             restoringSince = OptionalLong.of(restoringSince.orElse(now));
             restoreRequested = now;
             effects.add(new MachineEffect.Restore(groups.number()));
@@ -271,11 +301,18 @@ final class LeaseStateMachine {
         return true;
     }
 
+    private boolean isPastRosterLimit(long now) {
+        return now >= deadline() + groups.maxLimitNanos();
+    }
+
     private void enforce(long now) {
         long deadline = deadline();
         long limit = groups.incarnationLimitNanos();
         if (endAtLimit(now, suspension.orElseThrow(), limit)) {
             return;
+        }
+        if (isPastRosterLimit(now)) {
+            parking.park(now);
         }
         groups.freeze(now, deadline);
         groups.killOverdue(now, deadline);
@@ -388,6 +425,7 @@ final class LeaseStateMachine {
         beforeEnd.accept(lostNanos);
         lease.end();
         groups.clear();
+        parking.clear();
         suspension = Optional.empty();
         restoringSince = OptionalLong.empty();
         nodeFrozenSince = OptionalLong.empty();

@@ -28,6 +28,7 @@ public final class DaemonCodec {
             case ToDaemon.SuspensionObstacle m ->
                 GuardCodec.claim(out.tag(22), m.group()).text(m.obstacle().map(GroupStopReason::name));
             case ToDaemon.TeardownBlocked m -> out.tag(27).text(m.reason());
+            case ToDaemon.Parked m -> out.tag(40).i64(m.incarnation()).i64(m.requestedNanos());
             case ToDaemon.RefusedBy m -> out.tag(23).text(m.acceptor()).i64(m.incarnation());
             case ToDaemon.Unattended m ->
                 out.tag(24).text(m.node()).i64(m.incarnation()).tag(m.reason().code()).text(m.why());
@@ -79,6 +80,7 @@ public final class DaemonCodec {
             case 22 ->
                 new ToDaemon.SuspensionObstacle(GuardCodec.claim(in), in.optionalText().map(GroupStopReason::valueOf));
             case 27 -> new ToDaemon.TeardownBlocked(in.text());
+            case 40 -> new ToDaemon.Parked(in.i64(), in.i64());
             case 23 -> new ToDaemon.RefusedBy(in.text(), in.i64());
             case 24 -> new ToDaemon.Unattended(in.text(), in.i64(), LeaseLossReason.ofCode(in.tag()), in.text());
             case 25 -> new ToDaemon.Released(in.text(), GuardCodec.claim(in), GroupStopReason.valueOf(in.text()));

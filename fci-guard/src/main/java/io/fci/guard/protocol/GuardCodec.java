@@ -22,6 +22,7 @@ public final class GuardCodec {
             case ToGuard.GiveUp m -> out.tag(9).tag(m.reason().code()).text(m.why());
             case ToGuard.Unavailable m -> out.tag(10).tag(m.reason().code()).text(m.why());
             case ToGuard.Available _ -> out.tag(11);
+            case ToGuard.Unpark m -> out.tag(20).i64(m.incarnation()).i64(m.requestedNanos());
             case ToGuard.HandOver m -> claim(out.tag(12).text(m.node()), m.group());
             case ToGuard.Request m -> request(out.tag(6).i64(m.id()), m.request());
         }
@@ -40,6 +41,7 @@ public final class GuardCodec {
             case 9 -> new ToGuard.GiveUp(LeaseLossReason.ofCode(in.tag()), in.text());
             case 10 -> new ToGuard.Unavailable(LeaseLossReason.ofCode(in.tag()), in.text());
             case 11 -> new ToGuard.Available();
+            case 20 -> new ToGuard.Unpark(in.i64(), in.i64());
             case 12 -> new ToGuard.HandOver(in.text(), claim(in));
             default -> throw new WireException("message of an unknown kind");
         });
@@ -64,6 +66,7 @@ public final class GuardCodec {
             case HandsRequest.Hide r -> claim(out.tag(89), r.claim()).text(r.resource()).text(r.text());
             case HandsRequest.Undo r -> claim(out.tag(98), r.claim()).text(r.resource()).i32(r.limitMillis());
             case HandsRequest.Signal r -> claim(out.tag(4), r.claim()).text(r.resource()).i32(r.signo());
+            case HandsRequest.Halt r -> claim(out.tag(70), r.claim()).text(r.resource());
             case HandsRequest.Kill r -> claim(out.tag(5), r.claim()).text(r.resource());
             case HandsRequest.AddAddress r -> claim(out.tag(6), r.claim()).text(r.resource())
                     .bytes(r.address().getAddress()).i32(r.prefix()).text(r.interfaceName()).flag(r.probe())
@@ -127,6 +130,7 @@ public final class GuardCodec {
             case 89 -> new HandsRequest.Hide(claim(in), in.text(), in.text());
             case 98 -> new HandsRequest.Undo(claim(in), in.text(), in.i32());
             case 4 -> new HandsRequest.Signal(claim(in), in.text(), in.i32());
+            case 70 -> new HandsRequest.Halt(claim(in), in.text());
             case 5 -> new HandsRequest.Kill(claim(in), in.text());
             case 7 -> new HandsRequest.RemoveAddress(claim(in), in.text(), address(in), in.flag());
             case 8 -> new HandsRequest.CheckAddress(claim(in), in.text(), address(in));

@@ -303,6 +303,14 @@ public sealed interface HandsRequest {
         }
     }
 
+    /// Freezes and kills every process of a resource, without waiting for their exit. A [Kill] must follow before the
+    /// resource starts again.
+    record Halt(Claim claim, String resource) implements Claimed {
+        public Halt {
+            NameShape.check("resource", resource);
+        }
+    }
+
     /// Kills every process of a resource and waits until none is left.
     record Kill(Claim claim, String resource) implements Claimed {
         public Kill {

@@ -78,6 +78,11 @@ public sealed interface ToDaemon {
     /// A task of the ended incarnation has not exited, so the node cannot rejoin until [TornDown].
     record TeardownBlocked(String reason) implements ToDaemon {}
 
+    /// The lease has returned after the roster's limit, and the groups stay frozen until [ToGuard.Unpark]. Repeated.
+    ///
+    /// @param requestedNanos of the guard's clock
+    record Parked(long incarnation, long requestedNanos) implements ToDaemon {}
+
     /// Evidence about other nodes' leases, repeated by its source; a newer one of the same kind replaces an older.
     sealed interface Evidence extends ToDaemon {}
 

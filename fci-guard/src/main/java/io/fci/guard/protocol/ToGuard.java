@@ -39,6 +39,9 @@ public sealed interface ToGuard {
 
     record Available() implements ToGuard {}
 
+    /// Answers [ToDaemon.Parked]: a linearizable read after that request has shown the incarnation as current.
+    record Unpark(long incarnation, long requestedNanos) implements ToGuard {}
+
     /// Asks the guard of a node without a working daemon to stop a group gracefully; see [ToDaemon.Released].
     record HandOver(String node, Claim group) implements ToGuard {
         public HandOver {

@@ -133,6 +133,7 @@ class WirePropertyTest {
                 Combinators.combine(claims(), names(), texts().optional()).as(ToGuard.Keep::new),
                 Arbitraries.just(new ToGuard.Emptied()), Arbitraries.just(new ToGuard.Available()),
                 Combinators.combine(reasons(), texts()).as(ToGuard.GiveUp::new),
+                Combinators.combine(counts(), counts()).as(ToGuard.Unpark::new),
                 Combinators.combine(reasons(), texts()).as(ToGuard.Unavailable::new),
                 Combinators.combine(names(), claims()).as(ToGuard.HandOver::new),
                 views().map(ToGuard.View::new),
@@ -181,6 +182,7 @@ class WirePropertyTest {
                 Combinators.combine(claims(), names(), Arbitraries.integers().greaterOrEqual(1))
                         .as(HandsRequest.Undo::new),
                 Combinators.combine(claims(), names()).as(HandsRequest.Kill::new),
+                Combinators.combine(claims(), names()).as(HandsRequest.Halt::new),
                 Combinators.combine(claims(), names()).as(HandsRequest.Fence::new),
                 Combinators.combine(claims(), names(), addresses(), Arbitraries.of(true, false))
                         .as(HandsRequest.RemoveAddress::new),
@@ -266,6 +268,7 @@ class WirePropertyTest {
                 Combinators.combine(claims(), Arbitraries.of(GroupStopReason.class), texts().optional())
                         .as(ToDaemon.GroupStopping::new),
                 names().map(ToDaemon.TeardownBlocked::new),
+                Combinators.combine(counts(), counts()).as(ToDaemon.Parked::new),
                 Combinators.combine(names(), counts()).as(ToDaemon.RefusedBy::new),
                 Combinators.combine(names(), counts(), reasons(), texts()).as(ToDaemon.Unattended::new),
                 Combinators.combine(names(), claims(), Arbitraries.of(GroupStopReason.class))
@@ -308,7 +311,7 @@ class WirePropertyTest {
         var flags = Arbitraries.of(true, false);
         var steps = Combinators.combine(names(), Arbitraries.integers().between(0, 64), ports())
                 .as(GroupTerms.StopStep::new);
-        return Combinators.combine(ages(), flags, steps.list().ofMaxSize(3), flags, flags).as(GroupTerms::new);
+        return Combinators.combine(ages(), flags, steps.list().ofMaxSize(3), flags, flags, flags).as(GroupTerms::new);
     }
 
     private Arbitrary<Claim> claims() {

@@ -121,6 +121,9 @@ final class ReplicationCodec {
                 .setBacklogBytes(details.backlogBytes()).setCommitsWait(details.commitsWait())
                 .setConfiguration(details.configuration()).setNote(details.note())
                 .setCatchingUp(details.catchingUp());
+        if (details.volume() != CopyReport.Volume.WORKS) {
+            out.setVolume(details.volume().name());
+        }
         details.end().map(ReplicationCodec::encode).ifPresent(out::setEnd);
         report.offer().ifPresent(offer -> out.getOfferBuilder().setPosition(encode(offer.position()))
                 .setHighestTerm(offer.highestTerm()));
@@ -135,7 +138,10 @@ final class ReplicationCodec {
                 new CopyReport.Details(at.natural("port", in.getPort()),
                         at.natural("backlog_bytes", in.getBacklogBytes()),
                         in.getCommitsWait(), in.getConfiguration(), in.getNote(), in.getCatchingUp(),
-                        at.optional("end", in.hasEnd(), in.getEnd(), ReplicationCodec::decode)));
+                        at.optional("end", in.hasEnd(), in.getEnd(), ReplicationCodec::decode),
+                        in.hasVolume()
+                                ? at.in("volume").made(() -> CopyReport.Volume.valueOf(in.getVolume()))
+                                : CopyReport.Volume.WORKS));
     }
 
     private static CopiesProto.FinalPosition encode(FinalPosition end) {

@@ -16,6 +16,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Replication;
 import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
 import io.fci.resource.Ending;
 import io.fci.time.PausableClock;
 import java.time.Duration;
@@ -47,6 +48,8 @@ public final class CopyController {
     private CopySupervisor supervisor;
     private boolean connected;
     private long pausedNanos;
+    /// When the copy was last seen to be no primary without a role.
+    private long demotedAt;
     private Optional<CopyGoal> sent = Optional.empty();
     private Optional<Ending> process = Optional.empty();
 
@@ -73,6 +76,7 @@ public final class CopyController {
         this.changes = new SerialProposer(context.log(), this::now, wake);
         this.preparations = new SerialProposer(context.log(), this::now, wake);
         this.role = new RoleProgress(context.self());
+        this.demotedAt = now();
     }
 
     private static Optional<Group> replicated(State state, GroupName name) {
@@ -161,8 +165,10 @@ public final class CopyController {
                 .filter(each -> orders.maintains(new EpochKey(each.name(), each.owner().orElseThrow().epoch()),
                         each.resources().firstKey()))
                 .isPresent();
-        if (child.isPresent() && !maintained && group.holds().maintained().isEmpty()) {
-            supervisor.hang(group, now()).ifPresent(why -> process.ifPresent(ending -> ending.end(why)));
+        boolean undemoted = CopyStates.undemoted(state, group).equals(Optional.of(context.self()));
+        demotedAt = undemoted ? demotedAt : now();
+        if (child.isPresent() && !undemoted && !maintained && group.holds().maintained().isEmpty()) {
+            supervisor.hang(state, group, now()).ifPresent(why -> process.ifPresent(ending -> ending.end(why)));
         }
         if (role.shouldServe(group)) {
             process.flatMap(Ending::how).filter(_ -> !supervisor.isDemoted(group))
@@ -170,6 +176,19 @@ public final class CopyController {
                     .or(() -> Optional.of("its copy has stopped").filter(_ -> child.isEmpty()))
                     .ifPresent(role::fail);
         }
+    }
+
+    /// Whether the caller has to kill the copy, and then call [#halted]. It has outlived its role, and the log takes
+    /// its failure as proof that it cannot act, so the kill must come first (B3).
+    public boolean mustHalt() {
+        return context.current().getAsBoolean() && now() - demotedAt >= CopySupervisor.FAILURE_MILLIS
+                && group().flatMap(group -> CopyStates.undemoted(context.state().get(), group))
+                        .equals(Optional.of(context.self()));
+    }
+
+    public void halted() {
+        demotedAt = now();
+        process.ifPresent(ending -> ending.end("it could not be demoted"));
     }
 
     /// @param ending is ended if the role fails

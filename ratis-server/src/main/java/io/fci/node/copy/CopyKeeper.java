@@ -101,8 +101,25 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
     private Duration step() {
         // The socket may block, and the monitor must not wait for that.
         decide().ifPresent(listener::send);
+        haltIfUndemoted();
         synchronized (this) {
             return controller.pause();
+        }
+    }
+
+    private void haltIfUndemoted() {
+        synchronized (this) {
+            if (!controller.mustHalt()) {
+                return;
+            }
+        }
+        try {
+            halt();
+            synchronized (this) {
+                controller.halted();
+            }
+        } catch (HandsRefused e) {
+            LOG.warn("Cannot kill a copy that was not demoted, trying again: group={} error={}", name, e.getMessage());
         }
     }
 
@@ -134,14 +151,18 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
 
     /// Returns when the copy is demoted or killed.
     void demote(long epoch) throws InterruptedException, HandsRefused {
-        if (awaitDemotion(epoch)) {
-            return;
+        if (!awaitDemotion(epoch)) {
+            halt();
         }
+    }
+
+    /// Only the copy's restart needs its exit, which a stalled volume can delay for any time.
+    private void halt() throws HandsRefused {
         var child = child();
         var owner = child.flatMap(Group::owner);
         if (owner.isPresent()) {
             LOG.debug("Killing a copy that was not demoted: group={}", name);
-            context.hands().kill(
+            context.hands().halt(
                     new GroupClaim(owner.get().incarnation(), child.get().name().value(), owner.get().epoch()),
                     child.get().resources().firstKey().value());
         }

@@ -348,6 +348,11 @@ public final class GuardLink implements Hands, AutoCloseable {
     }
 
     @Override
+    public void halt(GroupClaim claim, String resource) throws HandsRefused {
+        call(() -> new HandsRequest.Halt(claim.wire(), resource));
+    }
+
+    @Override
     public void addAddress(GroupClaim claim, String resource, Address address) throws HandsRefused {
         call(() -> wire(claim, new ResourceStart.OfAddress(resource, address)));
     }
@@ -593,8 +598,8 @@ public final class GuardLink implements Hands, AutoCloseable {
             case ToDaemon.Health m -> events.health(m.health());
             case ToDaemon.Reply m -> Optional.ofNullable(pending.remove(m.id()))
                     .ifPresent(answer -> answer.complete(m.answer()));
-            case ToDaemon.TeardownBlocked _ -> {
-                // Only the status depends on it.
+            case ToDaemon.TeardownBlocked _,ToDaemon.Parked _ -> {
+                // These need no method of their own.
             }
             case ToDaemon.Suspended _,ToDaemon.Resumed _,ToDaemon.GroupStopped _,ToDaemon.GroupStopping _,ToDaemon.SuspensionObstacle _,ToDaemon.RefusedBy _,ToDaemon.Unattended _,ToDaemon.Released _,ToDaemon.Alive _ -> {
                 // These have no method of their own.

@@ -149,6 +149,11 @@ public interface Hands {
     /// Kills every process of the resource and returns when none is left. A resource without processes is a success.
     void kill(GroupClaim claim, String resource) throws HandsRefused;
 
+    /// Like [#kill], but need not wait for the exit; see [HandsRequest.Halt].
+    default void halt(GroupClaim claim, String resource) throws HandsRefused {
+        kill(claim, resource);
+    }
+
     /// Adds and announces an address. An address that this resource already has here is a success.
     void addAddress(GroupClaim claim, String resource, Address address) throws HandsRefused;
 

@@ -10,6 +10,7 @@ import io.fci.core.state.Copy;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Event;
 import io.fci.core.state.Feature;
+import io.fci.core.state.FinalPosition;
 import io.fci.core.state.GroupRequirement;
 import io.fci.core.state.Interruption;
 import io.fci.core.state.LossReason;
@@ -42,8 +43,10 @@ public final class LogSchema {
     private static final Map<String, List<String>> NAMES = Map.ofEntries(
             names("Conditions.Warning.kind", NodeWarning.Kind.values()),
             names("CopyReport.phase", CopyReport.Phase.values()),
+            names("CopyReport.volume", new CopyReport.Volume[]{CopyReport.Volume.STALLED, CopyReport.Volume.FAILS}),
             names("Dead.reason", LossReason.values()),
             names("EpochState.obstacle", StopReason.values()),
+            names("FinalPosition.persistence", FinalPosition.Persistence.values()),
             names("GuardStop.reason", LossReason.values()),
             names("GuardStop.stop_reason", StopReason.values()),
             names("NotificationSpec.min_severity", Event.Severity.values()),

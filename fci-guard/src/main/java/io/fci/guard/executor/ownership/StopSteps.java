@@ -74,6 +74,12 @@ public final class StopSteps {
         }
     }
 
+    /// The freeze also stops a process that the kill misses because it is being forked. It ends with the cgroup.
+    public void halt(OpenEpoch open, String resource) throws IOException {
+        places.freeze(open.id(), resource);
+        kill(open, resource);
+    }
+
     /// Whether the resource has no process and its exit was noticed, so that a new start finds it free. Removes its
     /// cgroup if so, which fails if a process has just joined it.
     public boolean isGone(OpenEpoch open, String resource) throws IOException {

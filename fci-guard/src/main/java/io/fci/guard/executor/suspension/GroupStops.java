@@ -188,7 +188,8 @@ public final class GroupStops {
         open.get().markHandingOver();
         var stop = underWay.computeIfAbsent(open.get().id(),
                 _ -> new Stop(open.get(), new GracefulStop(open.get(), authority, steps, stops, records, commands)));
-        if (reason != GroupStopReason.HANDED_OVER) {
+        // A parked node kills for a handover.
+        if (reason != GroupStopReason.HANDED_OVER || (stop.phase == Phase.GRACEFUL && stop.open.killed().isPresent())) {
             // The epoch may have been opened since the lease thread looked for it.
             stop.open.markKilled(reason);
             stop.urgent = !stop.open.terms().fenced();

@@ -34,7 +34,7 @@ public final class LauncherFiles {
 
     /// The limit is rounded up: the launcher only steps in for a guard that is late.
     synchronized void allowSuspension(GroupEpoch of, GroupTerms terms) throws IOException {
-        long hundredths = Math.ceilDiv(terms.suspendLimitMillis(), 10);
+        long hundredths = Math.ceilDiv(terms.killAfterMillis(), 10);
         var line = hundredths + (terms.fenced() ? " fenced\n" : " lease\n");
         AtomicFiles.replace(suspendable.resolve(name(of)), line.getBytes(StandardCharsets.UTF_8), next);
     }

@@ -72,4 +72,16 @@
 ///   reboot follows a missed A3, or 30 s in which the tasks used no CPU and a quorum answered. For a copy, it does so
 ///   only in a teardown.
 /// - **A6.** During a teardown, the watchdog is fed only while A3 is met and no stop action is owed.
+///
+/// ## The rules for copies of replicated data
+///
+/// - **B1.** A copy has no suspension limit. A refusal, a shutdown and the death of guard or launcher still kill it.
+///   Without this rule, a long outage of the network loses the data that is only in memory.
+/// - **B2.** Past the roster's limit, the node is parked: it renews, but restores and thaws nothing until its daemon
+///   confirms the incarnation. Meanwhile the guard times its daemon, and a handover kills without a thaw. Without this
+///   rule, the guards of a recovered cluster thaw an old primary beside the new one.
+/// - **B3.** A copy is promoted only after the former primary is demoted, frozen and killed, or lost with its node.
+///   Without this rule, a copy that has outlived its role thaws as a second primary.
+/// - **B4.** A group's own limit binds its copies, and so does a watchdog. In the roster and in a recovery, unlimited
+///   copies count as 30 s.
 package io.fci.guard.executor.suspension;

@@ -1,0 +1,85 @@
+package io.fci.core.replication;
+
+import static io.fci.core.replication.ToyCluster.A;
+import static io.fci.core.replication.ToyCluster.B;
+import static io.fci.core.replication.ToyCluster.C;
+import static io.fci.core.replication.ToyCluster.DB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.explain.CopySummary;
+import io.fci.core.state.CopyReport.Volume;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Replication;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/// When the supervisors kill a copy whose volume is stalled. The primary is on a.
+class StalledVolumeTest {
+    private final ToyCluster cluster = new ToyCluster(ToyCopy.Flaw.NONE);
+    private final Map<NodeName, CopySupervisor> supervisors = new TreeMap<>();
+    private final Map<NodeName, String> killed = new TreeMap<>();
+    private boolean logCommits = true;
+
+    private void create(OptionalInt minCopies, boolean asynchronous) {
+        cluster.create(DB, ToyCluster.database(List.of(), minCopies, asynchronous, 0));
+        cluster.awaitComplete();
+        cluster.hosts.keySet().forEach(node -> supervisors.put(node, new CopySupervisor(node, cluster.now)));
+    }
+
+    private void stall(int seconds, NodeName... stalled) {
+        for (int second = 0; second < seconds; second++) {
+            cluster.now += 1_000;
+            supervisors.forEach((node, supervisor) -> step(node, supervisor, List.of(stalled).contains(node)));
+        }
+    }
+
+    private void step(NodeName node, CopySupervisor supervisor, boolean stalled) {
+        var own = cluster.hosts.get(node).copy.status();
+        supervisor.observe(cluster.db(),
+                new CopyStatus(own.run(), own.phase(), own.dataId(), own.position(), own.offer(),
+                        stalled ? "it cannot commit" : "", own.details().with(stalled ? Volume.STALLED : Volume.WORKS),
+                        own.primary()),
+                cluster.now);
+        supervisor.report(cluster.state, cluster.db(), Replication.Secret.NONE, cluster.now).filter(_ -> logCommits)
+                .ifPresent(cluster::apply);
+        supervisor.hang(cluster.state, cluster.db(), cluster.now).ifPresent(why -> killed.put(node, why));
+    }
+
+    @Test
+    void aPrimaryIsReplacedOnlyWhenTheOtherVolumesHaveWorkedForTenSeconds() {
+        create(OptionalInt.empty(), false);
+        stall(60, A, B, C);
+        assertThat(CopySummary.incomplete(cluster.state, cluster.db())).hasSize(3);
+        stall(60, A, B);
+        stall(9, A);
+        assertThat(killed).isEmpty();
+        stall(3, A);
+        assertThat(killed).containsOnlyKeys(A);
+        assertThat(killed.get(A)).contains("data volume");
+    }
+
+    @Test
+    void oneStreamingStandbyIsEnoughForAnAsynchronousGroup() {
+        create(OptionalInt.empty(), true);
+        stall(12, A, B);
+        assertThat(killed).containsOnlyKeys(A);
+    }
+
+    @Test
+    void aPrimaryThatEveryCommitNeedsIsKept() {
+        create(OptionalInt.of(3), false);
+        stall(60, A);
+        assertThat(killed).isEmpty();
+    }
+
+    @Test
+    void aLogOnTheSameStorageDoesNotMakeTheOtherVolumesLookHealthy() {
+        create(OptionalInt.empty(), false);
+        logCommits = false;
+        stall(60, A, B, C);
+        assertThat(killed).isEmpty();
+    }
+}
