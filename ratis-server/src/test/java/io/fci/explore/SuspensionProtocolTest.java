@@ -33,6 +33,18 @@ class SuspensionProtocolTest {
     }
 
     @Test
+    void aKilledGroupCannotActAndCausesNoNeedlessReset() {
+        Explored.exhausts(SuspensionScope.of(Option.SLOW_EXIT));
+        Explored.exhausts(SuspensionScope.of(Option.SLOW_EXIT, Option.NOT_SUSPENDABLE));
+        Explored.exhausts(SuspensionScope.of(Option.SLOW_EXIT, Option.FENCED));
+    }
+
+    @Test
+    void aCopyWithoutALimitIsNeverASecondPrimary() {
+        Explored.exhausts(SuspensionScope.of(Option.COPY));
+    }
+
+    @Test
     @Tag("long")
     void aRevealedClockStopEndsTheException() {
         Explored.exhausts(SuspensionScope.of(Option.CLOCK_STOPS));

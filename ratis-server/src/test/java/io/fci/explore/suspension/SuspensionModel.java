@@ -27,6 +27,8 @@ final class SuspensionModel {
     private static final long PASSED = NOW - 2 * TICK + PROFILE.leaseNanos();
 
     private final SuspensionScope scope;
+    private final SlowExitSteps slowExit;
+    private final ParkingSteps parking;
     /// Few lease states occur in many worlds, so each is normalised once and shared. Its text is the key, because the
     /// hash codes of times that differ by whole ticks collide.
     private final Map<String, LeaseProtocol> leases = new HashMap<>();
@@ -34,6 +36,8 @@ final class SuspensionModel {
 
     SuspensionModel(SuspensionScope scope) {
         this.scope = scope;
+        this.slowExit = new SlowExitSteps(scope);
+        this.parking = new ParkingSteps(scope);
     }
 
     private LeaseProtocol shared(LeaseProtocol lease) {
@@ -50,8 +54,8 @@ final class SuspensionModel {
     Optional<String> violation(SuspensionWorld w) {
         boolean waits = scope.is(Option.FENCED) && !w.is(Fact.STOP_PROVEN)
                 && !(w.is(Fact.POLICY_WEAKENED) && !scope.has(SuspensionRule.S4_POLICY_OF_THE_EPOCH));
-        boolean successor = w.is(Fact.RECOVERED) || w.is(Fact.DECLARED_LOST) && !waits;
-        if (successor && w.runs() && !(w.is(Fact.DECEIVED) && !scope.is(Option.NO_EXCUSE))) {
+        boolean successor = w.is(Fact.RECOVERED) || w.is(Fact.SUCCEEDED) || w.is(Fact.DECLARED_LOST) && !waits;
+        if (successor && w.runs() && !w.is(Fact.DEMOTED) && !(w.is(Fact.DECEIVED) && !scope.is(Option.NO_EXCUSE))) {
             return Optional.of("the group runs on a after its successor has started");
         }
         if (successor && w.is(Fact.MOUNTED)) {
@@ -59,7 +63,7 @@ final class SuspensionModel {
         }
         return w.is(Fact.WAS_KILLED) && w.is(Fact.ALIVE)
                 ? Optional.of("a killed group runs again under the same epoch")
-                : Optional.empty();
+                : slowExit.violation(w, successor);
     }
 
     /// All deadlines that lie more than M in the past behave alike.
@@ -75,6 +79,8 @@ final class SuspensionModel {
         launcher(w, out);
         w.lease().voters().forEach(voter -> voter(w, voter, out));
         log(w, out);
+        slowExit.steps(w, out);
+        parking.steps(w, out);
     }
 
     /// @param step with the lease state before it, it determines the next one
@@ -84,6 +90,7 @@ final class SuspensionModel {
         // A lease that has expired on the owner's own clock deceives nobody after M.
         boolean deceived = w.is(Fact.DECEIVED) && lease.holder().deadline().orElse(0) >= PASSED;
         return w.with(lease).withLauncherDeadline(capped(w.launcherDeadline())).set(Fact.DECEIVED, deceived)
+                .set(Fact.PAST_LIMIT, w.is(Fact.PAST_LIMIT) && lease.holder().state() == LeaseState.SUSPENDED)
                 .withClock(w.stops(), w.hidden(), w.stoppedAt() < NOW - TICK ? NEVER : w.stoppedAt());
     }
 
@@ -92,10 +99,10 @@ final class SuspensionModel {
         boolean guardActed = holder.state() == LeaseState.ENDED || holder.state() == LeaseState.SUSPENDED
                 && (w.is(Fact.GUARD_FROZE) || !w.is(Fact.ALIVE));
         boolean guardDue = !guardActed && holder.deadline().getAsLong() <= NOW;
-        boolean launcherActed = !w.is(Fact.ALIVE) || w.is(Fact.LAUNCHER_FROZE) && !w.is(Fact.LAUNCHER_THAWS);
+        boolean launcherActed = !w.mayHaveProcess() || w.is(Fact.LAUNCHER_FROZE) && !w.is(Fact.LAUNCHER_THAWS);
         // A launcher with a later deadline does its duty by doing nothing.
         boolean launcherDue = !launcherActed && w.launcherDeadline() <= NOW;
-        if (!(guardDue && launcherDue) || scope.is(Option.BOTH_HANG)) {
+        if (!(guardDue && launcherDue) && !slowExit.mustReset(w) || scope.is(Option.BOTH_HANG)) {
             var lease = w.lease().tick(true);
             out.accept(isBusy(w) ? "a tick passes without a renewal" : "a tick passes",
                     w.with(isBusy(w) ? lease : lease.renewed())
@@ -121,7 +128,7 @@ final class SuspensionModel {
         if (isBusy(w) || !holder.renewing()) {
             return;
         }
-        if (w.is(Fact.GUARD_FROZE) && w.is(Fact.ALIVE) && holder.valid(holder.incarnation(), NOW)) {
+        if (w.is(Fact.GUARD_FROZE) && w.is(Fact.ALIVE) && !w.is(Fact.PARKED) && holder.valid(holder.incarnation(), NOW)) {
             out.accept("the guard finds its lease valid and decides to thaw", w.set(Fact.GUARD_THAWS));
         }
         if (holder.deadline().getAsLong() <= NOW) {
@@ -153,8 +160,8 @@ final class SuspensionModel {
     }
 
     private SuspensionWorld kill(SuspensionWorld w) {
-        return w.unset(Fact.ALIVE).set(Fact.WAS_KILLED).set(Fact.EPOCH_CLOSED,
-                w.is(Fact.EPOCH_CLOSED) || scope.has(SuspensionRule.S9_KILL_CLOSES_THE_EPOCH));
+        return slowExit.killed(w, w.unset(Fact.ALIVE).set(Fact.WAS_KILLED).set(Fact.EPOCH_CLOSED,
+                w.is(Fact.EPOCH_CLOSED) || scope.has(SuspensionRule.S9_KILL_CLOSES_THE_EPOCH)), true);
     }
 
     private SuspensionWorld thaw(SuspensionWorld w, Fact freezer) {
@@ -230,7 +237,8 @@ final class SuspensionModel {
         if (w.is(Fact.LAUNCHER_THAWS)) {
             out.accept("the launcher thaws", thaw(w.unset(Fact.LAUNCHER_THAWS), Fact.LAUNCHER_FROZE));
         } else if (w.is(Fact.LAUNCHER_KILLS)) {
-            out.accept("the launcher kills", w.unset(Fact.LAUNCHER_KILLS).unset(Fact.ALIVE).set(Fact.WAS_KILLED));
+            out.accept("the launcher kills", 
+                    slowExit.killed(w, w.unset(Fact.LAUNCHER_KILLS).unset(Fact.ALIVE).set(Fact.WAS_KILLED), false));
         } else if (!w.is(Fact.LAUNCHER_FROZE)) {
             // Its clock is slewed, so it may act a tick early.
             if (w.launcherDeadline() <= NOW + TICK) {
@@ -273,7 +281,7 @@ final class SuspensionModel {
         var holder = w.lease().holder();
         boolean suspended = holder.state() == LeaseState.SUSPENDED && w.is(Fact.GUARD_FROZE);
         boolean ended = holder.state() == LeaseState.ENDED;
-        if ((ended || suspended && !scope.has(SuspensionRule.S3_DEAD_IS_FINAL))
+        if ((ended || suspended && !scope.has(SuspensionRule.S3_DEAD_IS_FINAL)) && slowExit.provesStop(w)
                 && !(w.is(Fact.MOUNTED) && scope.has(SuspensionRule.S3_DEAD_NEEDS_THE_UNMOUNT))) {
             out.accept("a sends DEAD", w.set(Fact.DEAD_SENT));
         }
@@ -285,7 +293,9 @@ final class SuspensionModel {
         }
         if (scope.is(Option.FENCED)) {
             out.accept("committed: the policy becomes lease, and a does not learn it", w.set(Fact.POLICY_WEAKENED));
-        } else if (ended || suspended && !scope.has(SuspensionRule.S10_RECOVERY_WAITS_FOR_THE_LIMIT)) {
+        } else if (ended && (!scope.is(Option.SLOW_EXIT) || w.launcherDeadline() < PASSED)
+                || suspended && !scope.has(SuspensionRule.S10_RECOVERY_WAITS_FOR_THE_LIMIT)) {
+            // A recovery also waits for the reaction time, which matters only if the kill is not instant.
             out.accept("a recovered cluster starts the group", w.set(Fact.RECOVERED));
         }
     }

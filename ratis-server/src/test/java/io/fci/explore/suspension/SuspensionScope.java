@@ -8,6 +8,10 @@ public record SuspensionScope(Set<Option> options, Set<SuspensionRule> omitted) 
         /// The group has a mount, and its successor waits for proof.
         FENCED,
         NOT_SUSPENDABLE,
+        /// See [SlowExitSteps].
+        SLOW_EXIT,
+        /// See [ParkingSteps].
+        COPY,
         /// The owner stops together with its clock.
         CLOCK_STOPS,
         /// Acceptors restart and forget their refusals.

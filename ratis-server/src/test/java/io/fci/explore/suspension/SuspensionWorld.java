@@ -17,7 +17,11 @@ record SuspensionWorld(LeaseProtocol lease, int facts, long launcherDeadline, in
         GUARD_THAWS, LAUNCHER_THAWS, LAUNCHER_KILLS,
         /// The lease rests on a renewal from before a clock stop that is not revealed.
         DECEIVED,
-        DEAD_SENT, DECLARED_LOST, STOP_PROVEN, POLICY_WEAKENED, RECOVERED
+        DEAD_SENT, DECLARED_LOST, STOP_PROVEN, POLICY_WEAKENED, RECOVERED,
+        /// See [SlowExitSteps].
+        IN_SYSTEM_CALL, EXITING, STARTING, STARTED_LATE, NEEDLESS_RESET,
+        /// See [ParkingSteps].
+        PAST_LIMIT, PARKED, CONFIRMED, ROLE_ENDED, DEMOTED, SUCCEEDED
     }
 
     boolean is(Fact fact) {
@@ -50,7 +54,11 @@ record SuspensionWorld(LeaseProtocol lease, int facts, long launcherDeadline, in
         return new SuspensionWorld(lease, facts, launcherDeadline, lost, unrevealed, at);
     }
 
+    boolean mayHaveProcess() {
+        return is(Fact.ALIVE) || is(Fact.STARTING) || is(Fact.STARTED_LATE);
+    }
+
     boolean runs() {
-        return is(Fact.ALIVE) && !is(Fact.GUARD_FROZE) && !is(Fact.LAUNCHER_FROZE);
+        return (is(Fact.ALIVE) || is(Fact.STARTED_LATE)) && !is(Fact.GUARD_FROZE) && !is(Fact.LAUNCHER_FROZE);
     }
 }

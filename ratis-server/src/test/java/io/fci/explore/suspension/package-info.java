@@ -4,7 +4,8 @@
 ///
 /// Guard and launcher can each stall between a check and its write. It checks that the group never runs beside its
 /// successor, that no fenced successor starts beside its mount, and that a killed group never returns under its epoch.
-/// `SuspensionRule` lists 16 parts of the rules; with any one omitted, the search prints a counter-example. It also
+/// Further scopes add slow exits (A1 to A6) and a copy without a limit (B1 to B3).
+/// `SuspensionRule` lists 24 parts of the rules; with any one omitted, the search prints a counter-example. It also
 /// prints both exceptions under "Limits" in `docs/ownership.md`. It has three voters, and only with `--long` does it
 /// exhaust the scopes with a stopped clock.
 package io.fci.explore.suspension;
