@@ -31,6 +31,7 @@ final class VolumeProbe {
     private CopyStatus last;
     private boolean syncing;
     private boolean failed;
+    private boolean slow;
     private int syncingTicks;
     private int silentTicks;
 
@@ -87,6 +88,8 @@ final class VolumeProbe {
     private synchronized boolean ended(Optional<IOException> error) {
         boolean changed = failed != error.isPresent();
         syncing = false;
+        // A volume that needs as long for every sync would otherwise seem to recover each time.
+        slow = syncingTicks == STALLED_TICKS;
         syncingTicks = 0;
         failed = error.isPresent();
         return changed;
@@ -108,7 +111,7 @@ final class VolumeProbe {
     }
 
     private Volume volume() {
-        return syncingTicks == STALLED_TICKS ? Volume.STALLED : failed ? Volume.FAILS : Volume.WORKS;
+        return slow || syncingTicks == STALLED_TICKS ? Volume.STALLED : failed ? Volume.FAILS : Volume.WORKS;
     }
 
     private CopyStatus withVolume(String trouble) {

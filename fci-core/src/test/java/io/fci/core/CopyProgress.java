@@ -124,8 +124,11 @@ final class CopyProgress {
         int attempt = child.resource(child.resources().firstKey()).attempt();
         long term = group.replication().term().number();
         var offer = offset.map(each -> new CopyReport.Offer(new CopyPosition(term, each), term));
+        var run = epoch + "." + attempt;
+        boolean retired = group.owner().isEmpty() && !group.replication().isPromoted()
+                && run.equals(group.replication().term().run());
         return new Command.ReportCopy(group.name(), ChildGroups.nodeOf(child),
-                new CopyReport(epoch, attempt, epoch + "." + attempt, phase, dataId, offer, details),
+                new CopyReport(epoch, attempt, retired ? run + ".next" : run, phase, dataId, offer, details),
                 new Replication.Secret("secret"));
     }
 

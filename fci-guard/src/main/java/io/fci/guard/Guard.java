@@ -107,7 +107,7 @@ public final class Guard {
         var found = clean(machine, leaseFiles.left(), () -> new GuardExecutor(machine, profile, grant, reaper,
                 settings.data(), settings.run(), leaseFiles, _ -> {}, FencingMechanisms.NONE, log).runStopActions());
         var fenceRecord = new SelfFenceRecord(settings.run(), settings.data());
-        var lastEnd = fenceRecord.take(log).map(why -> new ToDaemon.TornDown(0, LeaseLossReason.GUARD_EXITED,
+        var lastEnd = fenceRecord.take(log).map(why -> new ToDaemon.TornDown(0, LeaseLossReason.SELF_FENCED,
                 "the node fenced itself: " + why, found.map(ToDaemon.TornDown::steps).orElse(List.of())))
                 .or(() -> found);
         // The daemon needs longer to start than what follows here, and tries again until this guard listens: a node that returns is

@@ -26,6 +26,9 @@ public final class ColdStart {
     private final Set<NodeName> answered = new HashSet<>();
     private OptionalLong waitingSince = OptionalLong.empty();
     private boolean over;
+    private long roundBegan;
+    /// When the last round that found no recovery began.
+    private OptionalLong lastRound = OptionalLong.empty();
 
     /// @param warning empty while the wait is too short to report
     public record Hold(Optional<String> warning) {}
@@ -35,6 +38,7 @@ public final class ColdStart {
         this.self = self;
         this.eraRevision = eraRevision;
         this.monotonicNanos = monotonicNanos;
+        this.roundBegan = monotonicNanos.getAsLong();
     }
 
     /// A member has shown that it belongs to no later era.
@@ -91,10 +95,21 @@ public final class ColdStart {
                 .filter(name -> !name.equals(self) && !answered.contains(name)).map(NodeName::value).toList();
     }
 
+    /// Whether the members have been asked since that time. If not, the next round begins at once.
+    public synchronized boolean hasAskedSince(long nanos) {
+        boolean asked = lastRound.isPresent() && lastRound.getAsLong() >= nanos;
+        if (!asked) {
+            notifyAll();
+        }
+        return asked;
+    }
+
     /// Pauses between two rounds of questions to the members; briefly while a lease depends on their answers.
     public synchronized void awaitNextRound(Duration usual) throws InterruptedException {
+        lastRound = OptionalLong.of(roundBegan);
         // A spurious wake-up only brings the round forward.
         TimeUnit.NANOSECONDS.timedWait(this, (isWaiting() ? FAST_ROUNDS : usual).toNanos());
+        roundBegan = monotonicNanos.getAsLong();
     }
 
     private boolean isWaiting() {

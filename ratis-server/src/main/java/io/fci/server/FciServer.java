@@ -33,6 +33,7 @@ import io.fci.dns.server.DnsServer;
 import io.fci.dns.server.Zone;
 import io.fci.dns.update.Publishing;
 import io.fci.guard.lease.Acceptor;
+import io.fci.guard.protocol.ToDaemon;
 import io.fci.http.HttpService;
 import io.fci.metrics.MetricSources;
 import io.fci.metrics.MetricsExporter;
@@ -59,6 +60,7 @@ import io.fci.node.Departure;
 import io.fci.node.GuardVoice;
 import io.fci.node.Monitor;
 import io.fci.node.NodeLife;
+import io.fci.node.ParkingConfirmation;
 import io.fci.node.SuspensionReporter;
 import io.fci.node.WatchdogUnitReporter;
 import io.fci.node.copy.CopiesService;
@@ -280,6 +282,8 @@ public final class FciServer implements AutoCloseable {
         var losses = members.losses();
         var departure = keep(new Departure(config.node(), journal, shared.guard(), groups.monitor(), timers));
         journal.onDiskStall(new LivenessWiring(config.node(), news, shared.guard(), journal, life, losses, clock));
+        news.on(ToDaemon.Parked.class,
+                new ParkingConfirmation(config.node(), journal, journal.coldStart(), shared.guard()::tell, clock)::requested);
         leading.tell(losses::leading);
         if (!config.witness()) {
             observeHost(shared, life, network.others(), groups.monitor());

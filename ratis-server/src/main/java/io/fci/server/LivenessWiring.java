@@ -6,7 +6,6 @@ import io.fci.consensus.DiskStallListener;
 import io.fci.consensus.Journal;
 import io.fci.core.command.Command;
 import io.fci.core.liveness.GroupHandoverPlanner.Epoch;
-import io.fci.core.liveness.OwnLife;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeName;
@@ -20,13 +19,9 @@ import io.fci.node.NodeLife;
 import io.fci.time.Clock;
 import io.fci.transport.guard.Hands;
 import java.time.Duration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Connects the guard's reports about leases and daemons, and the stalls of the log's disk, to the parts that act on them.
 final class LivenessWiring implements DiskStallListener {
-    private static final Logger LOG = LoggerFactory.getLogger(LivenessWiring.class);
-
     private final Hands guard;
     private final NodeLife life;
     private final DiskStallReporter stalls;
@@ -41,7 +36,6 @@ final class LivenessWiring implements DiskStallListener {
         connectHandover(news, new GroupHandoverExecutor(journal, this::askForGroup, clock));
         news.on(ToDaemon.RefusedBy.class, m -> life.refusedBy(new NodeName(m.acceptor()), m.incarnation()));
         news.on(ToDaemon.TeardownBlocked.class, m -> life.teardownBlocked(m.reason()));
-        news.on(ToDaemon.Parked.class, m -> confirm(self, journal, m));
         news.on(ToDaemon.ShutDown.class, _ -> life.shuttingDown());
         life.onReplacement(why -> guard.tell(new ToGuard.GiveUp(LeaseLossReason.REFUSED_BY_VOTER, why)));
     }
@@ -70,17 +64,6 @@ final class LivenessWiring implements DiskStallListener {
         news.on(ToDaemon.Released.class, m -> handover.released(new Epoch(new NodeName(m.node()),
                 m.group().incarnation(), new GroupName(m.group().group()), m.group().epoch()),
                 StopReason.valueOf(m.reason().name())));
-    }
-
-    /// The guard repeats its request, and concurrent barriers share one entry.
-    private void confirm(NodeName self, Journal journal, ToDaemon.Parked request) {
-        var _ = journal.barrier().whenComplete((state, failure) -> {
-            if (failure != null) {
-                LOG.debug("A parked incarnation is not confirmed yet: error={}", failure.getMessage());
-            } else if (OwnLife.isCurrent(state, self, request.incarnation())) {
-                guard.tell(new ToGuard.Unpark(request.incarnation(), request.requestedNanos()));
-            }
-        });
     }
 
     private void askForGroup(Epoch epoch) {

@@ -8,7 +8,8 @@ import java.time.Duration;
 /// wait for that report: it runs only until one lease after the guard's last message. Without a connected guard it runs
 /// like the underlying clock. Thread-safe.
 public final class PausableClock implements Clock {
-    /// Longer than any suspension may last. The clock runs again after that, so that every wait stays bounded.
+    /// For a guard that is only silent. A reported suspension has no bound, because a copy stays frozen for any time and
+    /// a timeout would kill it at the thaw. It ends at the latest with the guard or the connection.
     static final Duration MAX_PAUSE = Duration.ofMinutes(11);
 
     /// How often a waiting thread needs to look at a clock that stands still.
@@ -47,8 +48,12 @@ public final class PausableClock implements Clock {
     /// The guard reports a suspension.
     public synchronized void suspend() {
         if (!suspended) {
-            heard(0);
+            // A pause of the whole machine is reported only afterwards, and all of it counts.
             suspended = true;
+            long now = base.monotonicNanos();
+            pausedBefore = pausedNanos(now);
+            connected = true;
+            stopsAt = now;
         }
     }
 
@@ -81,7 +86,11 @@ public final class PausableClock implements Clock {
     }
 
     private long pausedNanos(long now) {
-        return pausedBefore + (connected ? Math.clamp(now - stopsAt, 0, MAX_PAUSE.toNanos()) : 0);
+        return pausedBefore + (connected ? Math.clamp(now - stopsAt, 0, maxPauseNanos()) : 0);
+    }
+
+    private long maxPauseNanos() {
+        return suspended ? Long.MAX_VALUE : MAX_PAUSE.toNanos();
     }
 
     /// Whether the clock has stood still since [#pausedNanos()] returned `mark`.
@@ -91,7 +100,7 @@ public final class PausableClock implements Clock {
 
     private boolean isPaused() {
         long stopped = base.monotonicNanos() - stopsAt;
-        return connected && stopped >= 0 && stopped < MAX_PAUSE.toNanos();
+        return connected && stopped >= 0 && stopped < maxPauseNanos();
     }
 
     /// How long to block in order to wait for `nanos` of this clock, without spinning while it stands still.

@@ -7,9 +7,13 @@ import io.fci.time.Clock;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Follows the suspensions that the guard reports to this daemon. Thread-safe.
 public final class SuspensionStatistics {
+    /// A parked guard repeats its request twice a second while a quorum answers.
+    private static final long PARKED_NANOS = 2_000_000_000L;
+
     private final Clock clock;
     private final Map<LeaseLossReason, Long> suspensions = new EnumMap<>(LeaseLossReason.class);
     private final Map<LeaseLossReason, Long> losses = new EnumMap<>(LeaseLossReason.class);
@@ -17,6 +21,7 @@ public final class SuspensionStatistics {
     private long finishedMillis;
     private Optional<ToDaemon.Suspended> current = Optional.empty();
     private long currentReceivedNanos;
+    private OptionalLong parkedNanos = OptionalLong.empty();
 
     /// @param suspendedMillis of the suspensions that are over
     public record Totals(Map<LeaseLossReason, Long> suspensions, long suspendedMillis,
@@ -31,6 +36,8 @@ public final class SuspensionStatistics {
     synchronized void received(ToDaemon message) {
         if (message instanceof ToDaemon.Suspended suspended) {
             begin(suspended);
+        } else if (message instanceof ToDaemon.Parked) {
+            parkedNanos = OptionalLong.of(clock.monotonicNanos());
         } else if (message instanceof ToDaemon.Resumed resumed) {
             if (current.isEmpty()) {
                 // It ended while no daemon was connected.
@@ -64,7 +71,9 @@ public final class SuspensionStatistics {
 
     /// The suspension in progress, with the time that has elapsed until now.
     public synchronized Optional<ToDaemon.Suspended> current() {
-        return current.map(each -> new ToDaemon.Suspended(each.incarnation(), each.reason(), each.why(),
+        boolean parked = parkedNanos.stream().anyMatch(at -> clock.monotonicNanos() - at < PARKED_NANOS);
+        return current.map(each -> new ToDaemon.Suspended(each.incarnation(), each.reason(), each.why()
+                + (parked ? "; a quorum answers again, but the log has not confirmed the incarnation yet" : ""),
                 each.elapsedMillis() + (clock.monotonicNanos() - currentReceivedNanos) / 1_000_000));
     }
 

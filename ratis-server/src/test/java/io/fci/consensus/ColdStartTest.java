@@ -12,6 +12,7 @@ import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.time.ManualClock;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,16 @@ class ColdStartTest {
                 .map(node -> new Command.GuardUp(node, "old-" + node, 0, "vm", List.of(), List.of()));
         return Cluster.apply(State.EMPTY.atLevel(level),
                 new Entry(0, 0, Stream.concat(Stream.of(init), joins).map(Proposal::of).toList())).state();
+    }
+
+    @Test
+    void onlyARoundThatBeganAfterTheRequestCounts() throws InterruptedException {
+        clock.advance(1_000);
+        long request = clock.monotonicNanos();
+        start.awaitNextRound(Duration.ZERO);
+        assertThat(start.hasAskedSince(request)).isFalse();
+        start.awaitNextRound(Duration.ZERO);
+        assertThat(start.hasAskedSince(request)).isTrue();
     }
 
     @Test

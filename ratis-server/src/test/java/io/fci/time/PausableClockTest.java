@@ -78,8 +78,17 @@ class PausableClockTest {
     }
 
     @Test
-    void aWaitEndsAlthoughTheSuspensionNeverDoes() throws InterruptedException {
+    void aSuspensionOfAnyLengthUsesNoTime() {
+        long before = clock.monotonicNanos();
         clock.suspend();
+        base.advance(Duration.ofDays(1).toMillis());
+        clock.resume();
+        assertThat(clock.monotonicNanos()).isEqualTo(before);
+    }
+
+    @Test
+    void aWaitEndsAlthoughTheGuardStaysSilent() throws InterruptedException {
+        clock.heard(0);
         boolean done = clock.await(Duration.ofSeconds(20), nanos -> {
             base.advance(nanos / 1_000_000);
             return false;

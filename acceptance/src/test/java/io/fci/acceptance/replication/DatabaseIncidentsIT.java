@@ -468,10 +468,12 @@ class DatabaseIncidentsIT {
         incident(() -> {
             long epoch = db.awaitComplete().epoch();
             try (var _ = Stall.disks(List.of(db.volume(primary)), Duration.ofMinutes(10)).start()) {
-                // Without the probe, the primary is killed after 10 to 15 s.
-                Stall.disks(List.of(db.volume(first), db.volume(second)), Duration.ofSeconds(25)).run();
-                assertThat(db.await("the stall is shown", copies -> copies.says("data volume does not respond")))
-                        .matches(copies -> copies.isOnline() && copies.epoch() == epoch);
+                try (var _ = Stall.disks(List.of(db.volume(first)), Duration.ofMinutes(10)).start()) {
+                    // Without the probe, the primary is killed after 10 to 15 s. One standby alone cannot commit.
+                    Stall.disks(List.of(db.volume(second)), Duration.ofSeconds(20)).run();
+                    assertThat(db.await("the stall is shown", copies -> copies.says("data volume does not respond")))
+                            .matches(copies -> copies.isOnline() && copies.epoch() == epoch);
+                }
                 awaitOwnerOtherThan(primary);
                 db.awaitCommit();
             }

@@ -176,11 +176,11 @@ public sealed interface Command {
 
         @Override
         public Optional<Feature> needs() {
+            if (teardown.filter(done -> done.reason() != LossReason.UNKNOWN).isPresent()) {
+                return Optional.of(teardown.get().reason().feature());
+            }
             if (otherMachine) {
                 return Optional.of(Feature.MACHINE_CHANGES);
-            }
-            if (teardown.filter(done -> done.reason() != LossReason.UNKNOWN).isPresent()) {
-                return Optional.of(Feature.LOSS_REASONS);
             }
             return endedMillis == 0 ? Optional.empty() : Optional.of(Feature.OUTAGES_BEFORE_A_RETURN);
         }
@@ -502,7 +502,7 @@ public sealed interface Command {
         @Override
         public Optional<Feature> needs() {
             if (evidence instanceof Evidence.Dead dead && (dead.reason() != LossReason.UNKNOWN || dead.common())) {
-                return Optional.of(Feature.LOSS_REASONS);
+                return Optional.of(dead.reason().feature());
             }
             return evidence instanceof Evidence.Dead dead && dead.endedMillis() != 0
                     ? Optional.of(Feature.OUTAGES_BEFORE_A_RETURN)
@@ -544,9 +544,8 @@ public sealed interface Command {
 
         @Override
         public Optional<Feature> needs() {
-            return probedGeneration.isPresent()
-                    ? Optional.of(Feature.PROBED_RELEASES)
-                    : byGuard.map(_ -> Feature.SUSPENSION);
+            return byGuard.map(stop -> stop.lease().feature())
+                    .or(() -> Optional.of(Feature.PROBED_RELEASES).filter(_ -> probedGeneration.isPresent()));
         }
     }
 
@@ -637,7 +636,12 @@ public sealed interface Command {
     /// @param id differs between a node's reports and stays the same in a retry, which is then refused as stale
     /// @param frozenGroups how many groups were frozen and continue
     record ReportSuspension(NodeName node, long incarnation, long id, LossReason reason, long millis, int frozenGroups)
-            implements OfInterruptions {}
+            implements OfInterruptions {
+        @Override
+        public Optional<Feature> needs() {
+            return Optional.of(reason.feature());
+        }
+    }
 
     /// The disk of the node's log was stalled and works again.
     ///
@@ -659,7 +663,12 @@ public sealed interface Command {
 
     /// The leader has learnt from the node's guard that the node has no working daemon.
     record ReportUnattended(NodeName node, long incarnation, LossReason reason, String detail)
-            implements OfInterruptions {}
+            implements OfInterruptions {
+        @Override
+        public Optional<Feature> needs() {
+            return Optional.of(reason.feature());
+        }
+    }
 
     /// The node's own daemon works again.
     record ReportAttended(NodeName node, long incarnation) implements OfInterruptions {}

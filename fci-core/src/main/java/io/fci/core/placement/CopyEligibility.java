@@ -27,8 +27,11 @@ public final class CopyEligibility {
         }
         var child = ChildGroups.on(state, group, node.name()).orElseThrow();
         boolean owns = group.owner().filter(owner -> owner.node().equals(node.name())).isPresent();
-        if (!owns && lagsBehindWorkingPrimary(state, group, node.name())) {
-            return Optional.of(new Finding(Rule.COPY_STARTING, MessageCode.HAS_LAGGING_COPY.of(), ""));
+        boolean lags = CopyStates.keepsLastWrites(state, group) && CopyStates.isCatchingUp(state, group, node.name());
+        if (!owns && (lags || CopyStates.isStalled(state, group, node.name())) && hasWorkingPrimary(state, group)) {
+            // Such a copy is better than none once the primary has failed, but no planned change may choose it.
+            return Optional.of(new Finding(Rule.COPY_STARTING,
+                    (lags ? MessageCode.HAS_LAGGING_COPY : MessageCode.HAS_STALLED_COPY).of(), ""));
         }
         var handover = CopyStates.undemoted(state, group).filter(_ -> group.desired() == Group.Desired.ONLINE)
                 .map(former -> new Finding(Rule.COPY_STARTING, MessageCode.AWAITS_DEMOTION.of(former), ""))
@@ -48,11 +51,9 @@ public final class CopyEligibility {
                         .of(failure.map(why -> MessageCode.REMARK.of(why)).orElse(Message.none())), ""));
     }
 
-    /// Such a copy is better than none once the primary has failed, but no planned change may lose writes to it.
-    private static boolean lagsBehindWorkingPrimary(State state, Group group, NodeName node) {
-        return CopyStates.keepsLastWrites(state, group) && CopyStates.isCatchingUp(state, group, node)
-                && group.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run
-                        && CopyStates.isIn(state, group, owner.node(), CopyReport.Phase.PRIMARY)).isPresent()
+    private static boolean hasWorkingPrimary(State state, Group group) {
+        return group.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run
+                && CopyStates.isIn(state, group, owner.node(), CopyReport.Phase.PRIMARY)).isPresent()
                 && RequirementResults.ownerQualifies(state, group);
     }
 

@@ -32,9 +32,14 @@ public final class PrimaryChoice {
     public static Optional<NodeName> winner(State state, Group group) {
         Comparator<NodeName> order = Comparator
                 .comparing(node -> group.replication().term().avoid().equals(Optional.of(node)));
-        return candidates(state, group).stream().min(order.thenComparing(
+        Comparator<NodeName> working = Comparator.comparing(node -> CopyStates.isStalled(state, group, node));
+        Comparator<NodeName> furthest = Comparator.comparing(
                 node -> offer(state, group, node).map(CopyReport.Offer::position).orElse(CopyPosition.UNKNOWN),
-                Comparator.reverseOrder()));
+                Comparator.reverseOrder());
+        // Only an asynchronous group loses writes by choosing a copy that is behind.
+        return candidates(state, group).stream().min(CopyStates.policy(group).asynchronous()
+                ? order.thenComparing(furthest).thenComparing(working)
+                : working.thenComparing(order).thenComparing(furthest));
     }
 
     private static Optional<CopyReport.Offer> offer(State state, Group group, NodeName node) {

@@ -36,8 +36,6 @@ public final class Upkeep {
     /// How often a stop by the guard is looked at, to notice that it is slow.
     private static final long STOPPING_LOOK_MILLIS = 1_000;
     private static final long DEMOTION_LOOK_MILLIS = 50;
-    /// The part of a shutdown that a copy keeps for its own stop.
-    private static final long COPY_STOP_MILLIS = 15_000;
 
     private final NodeName self;
     private final List<Deed> deeds = new ArrayList<>();
@@ -50,6 +48,7 @@ public final class Upkeep {
     private OptionalLong lease = OptionalLong.empty();
     /// Nothing is to run here any more.
     private boolean ending;
+    private long demotionsEnd = Long.MAX_VALUE;
     private boolean demotionsAreLate;
     private boolean needsNewIncarnation;
     /// When the last process is ended by force; empty: each has the time of its policy.
@@ -311,7 +310,11 @@ public final class Upkeep {
     }
 
     private void act(State state, GroupName group, long incarnation, long now) {
-        demotionsAreLate |= ending && latest.isPresent() && now >= latest.getAsLong() - COPY_STOP_MILLIS;
+        if (ending && latest.isPresent()) {
+            // A copy keeps half of the shutdown for its own stop.
+            demotionsEnd = Math.min(demotionsEnd, now + (latest.getAsLong() - now) / 2);
+            demotionsAreLate = now >= demotionsEnd;
+        }
         var orders = orders(state, group);
         var ordered = orders.groups().stream().map(Orders.GroupOrder::key).toList();
         picture.forgetClosed(group, ordered);

@@ -175,8 +175,7 @@ public final class CopySupervisor {
     /// Whether this is a stalled primary without which the other copies could commit. The log must have its own stall,
     /// which shows that it would have theirs too.
     private boolean hasBetterCopies(State state, Group group) {
-        if (ownEpoch(group).isEmpty() || CopyStates.report(state, group, self)
-                .filter(report -> report.details().volume() == CopyReport.Volume.STALLED).isEmpty()) {
+        if (ownEpoch(group).isEmpty() || !CopyStates.isStalled(state, group, self)) {
             return false;
         }
         var others = followers(state, group).stream().filter(node -> state.nodes().get(node).reports()).toList();

@@ -53,11 +53,14 @@ final class SwitchoverRules {
     /// After a failure the group may lose writes, and must not wait for its former primary. An offline group stops all
     /// its copies before they could report their positions.
     private static boolean isPlanned(Turn turn, Group group, NodeName former) {
-        var cause = Operations.running(turn, group).map(Operation::cause).orElse(Operation.Cause.REQUESTED);
+        var operation = Operations.running(turn, group);
+        var cause = operation.map(Operation::cause).orElse(Operation.Cause.REQUESTED);
+        // The guard has ended the role at its suspension limit, but the copy is unharmed.
+        boolean expiry = cause == Operation.Cause.NODE_LOST && operation.orElseThrow().kind() == Operation.Kind.RESTART;
         boolean preference = cause == Operation.Cause.REQUIREMENT_FAILED
                 && Verdicts.of(turn.state(), turn.state().nodes().get(former), group.name(), group.spec()).findings()
                         .stream().noneMatch(finding -> finding.rule() == Finding.Rule.REQUIREMENT_FAILED);
-        return group.desired() == Group.Desired.ONLINE && (cause.isPlanned() || preference);
+        return group.desired() == Group.Desired.ONLINE && (cause.isPlanned() || preference || expiry);
     }
 
     /// Empty if the former primary has lost its last writes. A restarted copy may know its offset but not its term.

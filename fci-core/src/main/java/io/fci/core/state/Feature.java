@@ -165,7 +165,9 @@ public enum Feature {
     /// therefore outlive its role, and no other copy is promoted until it is demoted, stopped or lost.
     UNLIMITED_COPIES(5),
     /// Copies report the state of their data volume, and a stalled one is replaced only if others could do better.
-    VOLUME_PROBES(5);
+    VOLUME_PROBES(5),
+    /// A self-fence has a [LossReason] of its own.
+    SELF_FENCE_REASON(5);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

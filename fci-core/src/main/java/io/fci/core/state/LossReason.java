@@ -9,7 +9,9 @@ public enum LossReason {
     /// Trouble with the disk that holds the Raft log.
     LOG_DISK_STALLED, LOG_DISK_FULL, LOG_DISK_FAILED,
     /// The daemon replaced an incarnation that one voter refuses.
-    REFUSED_BY_VOTER;
+    REFUSED_BY_VOTER,
+    /// The guard reset the machine or exited, because a group could not be stopped.
+    SELF_FENCED;
 
     /// Whether the lease simply expired, which one pause or network fault can do to all nodes at once.
     public boolean isExpiry() {
@@ -23,8 +25,8 @@ public enum LossReason {
         if (detail.isEmpty()) {
             return message();
         }
-        // The detail of a shutdown says the same, with the name of the node.
-        return this == UNKNOWN || this == SHUTDOWN
+        // The detail of a shutdown or a self-fence says the same.
+        return this == UNKNOWN || this == SHUTDOWN || this == SELF_FENCED
                 ? Message.text(detail)
                 : MessageCode.SEQUENCE.of(message(), MessageCode.REMARK.of(detail));
     }
@@ -42,6 +44,7 @@ public enum LossReason {
             case SHUTDOWN -> MessageCode.LOSS_SHUTDOWN;
             case LAUNCHER_FAILED -> MessageCode.LOSS_LAUNCHER_FAILED;
             case GUARD_EXITED -> MessageCode.LOSS_GUARD_EXITED;
+            case SELF_FENCED -> MessageCode.LOSS_SELF_FENCED;
             case DAEMON_FAILED -> MessageCode.LOSS_DAEMON_FAILED;
             case LOG_DISK_STALLED -> MessageCode.LOSS_DISK_STALLED;
             case LOG_DISK_FULL -> MessageCode.LOSS_DISK_FULL;
@@ -53,6 +56,14 @@ public enum LossReason {
 
     /// The reason that a command may carry at the state's feature level.
     public LossReason at(State state) {
-        return Feature.LOSS_REASONS.isIn(state) ? this : UNKNOWN;
+        if (!Feature.LOSS_REASONS.isIn(state)) {
+            return UNKNOWN;
+        }
+        return feature().isIn(state) ? this : GUARD_EXITED;
+    }
+
+    /// What a command with this reason needs.
+    public Feature feature() {
+        return this == SELF_FENCED ? Feature.SELF_FENCE_REASON : Feature.LOSS_REASONS;
     }
 }

@@ -40,9 +40,21 @@ public final class CopyStates {
         }
         // Unlike in a current report, a copy that is only ordered to stop counts.
         return group.replication().copies().keySet().stream().filter(node -> group.replication().copy(node).report()
-                .filter(report -> report.phase() == CopyReport.Phase.PRIMARY && ChildGroups.on(state, group, node)
+                .filter(report -> mayBePrimary(group, node, report) && ChildGroups.on(state, group, node)
                         .filter(child -> isAbout(report, child)).isPresent())
                 .isPresent()).findFirst();
+    }
+
+    /// The chosen run of a server may be in the middle of its promotion.
+    private static boolean mayBePrimary(Group group, NodeName node, CopyReport report) {
+        return report.phase() == CopyReport.Phase.PRIMARY || (report.phase() == CopyReport.Phase.STANDBY
+                && group.lastOwner().equals(Optional.of(node)) && !group.replication().isPromoted()
+                && report.run().equals(group.replication().term().run()));
+    }
+
+    public static boolean isStalled(State state, Group group, NodeName node) {
+        return report(state, group, node).filter(report -> report.details().volume() == CopyReport.Volume.STALLED)
+                .isPresent();
     }
 
     private static boolean isAbout(CopyReport report, Group child) {

@@ -70,6 +70,7 @@ public final class Wording {
                     + " the drain when the copies have caught up";
             case HAS_LAST_WRITES -> "the copy of {0} is needed: no copy that could take over has its last writes";
             case AWAITS_DEMOTION -> "must wait until the former primary on {0} is demoted or stopped";
+            case HAS_STALLED_COPY -> "has a copy whose data volume does not respond";
             case HAS_STARTING_COPY -> "has a copy that is still starting{0}";
             case HAS_FAILED_COPY -> "has a copy that is not running: {0}";
             case NO_COMPLETE_COPY -> "no copy with every commit is available: {0}. {1}";
@@ -116,6 +117,7 @@ public final class Wording {
             case LOSS_REFUSED_BY_VOTER -> "a voter refused its lease";
             case LOSS_LAUNCHER_FAILED -> "its launcher exited or hung";
             case LOSS_GUARD_EXITED -> "its guard exited";
+            case LOSS_SELF_FENCED -> "it fenced itself";
             case LOSS_DAEMON_FAILED -> "its daemon exited, hung or could not start";
             case LOSS_DISK_STALLED -> "the disk of its log stalled";
             case LOSS_DISK_FULL -> "the disk of its log was full";

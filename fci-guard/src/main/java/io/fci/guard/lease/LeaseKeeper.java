@@ -232,6 +232,11 @@ public final class LeaseKeeper {
                     "the daemon did not respond for " + DaemonConnection.TIMEOUT_NANOS / 1_000_000_000L + " s");
             effects.add(Effect.Plain.REPLACE_DAEMON);
         }
+        if (states.isConfirmationOverdue(now) && daemonWatch.unattended(now, resumed).isEmpty()) {
+            // The node renews and its daemon responds, so nothing else would ever move its groups.
+            daemonWatch.unavailable(now, LeaseLossReason.DAEMON_FAILED,
+                    "the daemon has not reached the log since a long suspension, so the groups are still frozen");
+        }
         var fault = daemonWatch.unattended(now, resumed);
         if (fault.isEmpty()) {
             return;
@@ -403,7 +408,11 @@ public final class LeaseKeeper {
     }
 
     public List<Effect> confirmed(long now, Daemon from, ToGuard.Unpark confirmation) {
-        return obey(now, from, () -> states.confirmed(now, confirmation.incarnation(), confirmation.requestedNanos()));
+        return obey(now, from, () -> {
+            if (states.confirmed(now, confirmation.incarnation(), confirmation.requestedNanos())) {
+                daemonWatch.available();
+            }
+        });
     }
 
     /// The daemon knows what runs here, and manages it from now on.

@@ -87,11 +87,19 @@ final class LeaseStateMachine {
         return parking.isParked() && state() == LeaseState.HELD;
     }
 
+    boolean isConfirmationOverdue(long now) {
+        return parking.isOverdue(now);
+    }
+
     /// The next renewal then restores the groups.
-    void confirmed(long now, long incarnation, long requestedNanos) {
+    ///
+    /// @return whether that has unparked the node
+    boolean confirmed(long now, long incarnation, long requestedNanos) {
+        boolean parked = parking.isParked();
         if (incarnation == lease.holder().incarnation()) {
             parking.confirm(now, requestedNanos);
         }
+        return parked && !parking.isParked();
     }
 
     /// A frozen group cannot stop gracefully.

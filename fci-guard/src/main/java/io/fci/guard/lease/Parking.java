@@ -6,9 +6,12 @@ import java.util.OptionalLong;
 /// cluster can still give each other leases, so only the log can show that the incarnation is current.
 final class Parking {
     static final long MAX_CONFIRMATION_AGE_NANOS = 5_000_000_000L;
+    static final long CONFIRMATION_TIMEOUT_NANOS = 20_000_000_000L;
     private static final long REQUEST_NANOS = 500_000_000;
 
     private OptionalLong since = OptionalLong.empty();
+    /// Since when the daemon has been asked without a break.
+    private long askedSince;
     private long nextRequest = Long.MIN_VALUE;
 
     boolean isParked() {
@@ -31,8 +34,14 @@ final class Parking {
         if (!isParked() || now < nextRequest) {
             return false;
         }
+        askedSince = now - MAX_CONFIRMATION_AGE_NANOS > nextRequest ? now : askedSince;
         nextRequest = now + REQUEST_NANOS;
         return true;
+    }
+
+    /// Whether the daemon has left the requests unanswered for so long that other nodes should take the groups.
+    boolean isOverdue(long now) {
+        return isParked() && now < nextRequest + REQUEST_NANOS && now - askedSince >= CONFIRMATION_TIMEOUT_NANOS;
     }
 
     /// @param requestedNanos the daemon has read the log after this time

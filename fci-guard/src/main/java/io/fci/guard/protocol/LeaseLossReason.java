@@ -26,7 +26,9 @@ public enum LeaseLossReason {
     LOG_DISK_FULL(13),
     LOG_DISK_FAILED(14),
     /// One voter refuses the incarnation permanently, so the daemon has replaced it.
-    REFUSED_BY_VOTER(15);
+    REFUSED_BY_VOTER(15),
+    /// Reported by the next guard.
+    SELF_FENCED(16);
 
     /// Guards of different releases exchange this number, so it never changes.
     private final int code;

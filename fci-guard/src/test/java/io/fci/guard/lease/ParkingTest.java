@@ -128,6 +128,19 @@ class ParkingTest {
     }
 
     @Test
+    void aNodeWhoseDaemonCannotConfirmIsUnattendedUntilItCan() {
+        outage(2 * LIMIT);
+        guards.run(Parking.CONFIRMATION_TIMEOUT_NANOS / VirtualGuards.MILLI);
+        assertThat(b.told(ToDaemon.Unattended.class)).anyMatch(report -> report.node().equals("a"));
+        assertFrozen();
+        confirm(lastRequest());
+        b.forget();
+        guards.run(2_000);
+
+        assertThat(b.told(ToDaemon.Unattended.class)).noneMatch(report -> report.node().equals("a"));
+    }
+
+    @Test
     void aParkedNodeWithoutADaemonHandsItsCopyOverByAKill() {
         a.order(now -> a.keeper.disconnected(now, a.daemon, "end of stream"));
         outage(2 * LIMIT);
