@@ -10,8 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -40,10 +44,16 @@ public final class Printed {
     /// A line that has no end after this time is one all the same: a question, for instance.
     private static final long SETTLED_MILLIS = 200;
 
+    private static final int MAX_PENDING_STARTS = 1_024;
+
+    /// A platform thread, because a stalled disk would pin the carriers of all virtual threads.
+    private final Executor disk;
     private final Path directory;
     private final Clock clock;
     private final Duration lastWordsTimeout;
     private final Map<Resource, Place> starts = new ConcurrentHashMap<>();
+    /// The last lookup that timed out. Until it completes, no other start waits for the disk.
+    private volatile CompletableFuture<?> overdue = CompletableFuture.completedFuture(true);
 
     private record Resource(String group, String name) {}
 
@@ -52,8 +62,14 @@ public final class Printed {
         this(data, clock, LAST_WORDS_TIMEOUT);
     }
 
-    /// @param lastWordsTimeout how long [#lastWords] waits for the disk, in real time
+    /// @param lastWordsTimeout how long [#lastWords] and [#starts] wait for the disk, in real time
     public Printed(Path data, Clock clock, Duration lastWordsTimeout) {
+        this(data, clock, lastWordsTimeout, new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES,
+                new ArrayBlockingQueue<>(MAX_PENDING_STARTS), Thread.ofPlatform().daemon().name("output").factory()));
+    }
+
+    Printed(Path data, Clock clock, Duration lastWordsTimeout, Executor disk) {
+        this.disk = disk;
         this.lastWordsTimeout = lastWordsTimeout;
         this.directory = data.resolve("output");
         this.clock = clock;
@@ -64,16 +80,34 @@ public final class Printed {
         return new Printed(Path.of("/nonexistent"), clock);
     }
 
-    /// A process of the resource is about to start: what was printed before is not its own.
+    /// A process of the resource is about to start: what was printed before is not its own. Never waits for a disk for
+    /// long. After a timeout, the process's output counts from when the disk answers.
     public void starts(String group, String resource) {
         var key = new Resource(group, resource);
+        starts.remove(key);
         try {
-            starts.put(key, file(group, resource).end());
-        } catch (IOException e) {
-            LOG.info("Resource output will be missing from failure reports: resource={} group={} error={}", resource,
-                    group, e.toString());
-            starts.remove(key);
+            var lookup = CompletableFuture.runAsync(() -> recordStart(key), disk);
+            if (overdue.isDone() && !lookup.thenApply(_ -> true)
+                    .completeOnTimeout(false, lastWordsTimeout.toMillis(), TimeUnit.MILLISECONDS).join()) {
+                overdue = lookup;
+            }
+        } catch (RejectedExecutionException e) {
+            // The daemon's own log may be on the stalled disk.
+            Thread.startVirtualThread(() -> logMissingOutput(key, "too many starts are waiting for the disk"));
         }
+    }
+
+    private void recordStart(Resource key) {
+        try {
+            starts.put(key, file(key.group(), key.name()).end());
+        } catch (IOException e) {
+            logMissingOutput(key, e.toString());
+        }
+    }
+
+    private static void logMissingOutput(Resource key, String error) {
+        LOG.info("Resource output will be missing from failure reports: resource={} group={} error={}", key.name(),
+                key.group(), error);
     }
 
     private OutputFile file(String group, String resource) {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,18 @@ class PrintedTest {
         assertThat(words()).isEmpty();
         print("\n \n");
         assertThat(words()).isEmpty();
+    }
+
+    @Test
+    void aStartDoesNotWaitForAStalledDiskAndIsRecordedLater() throws IOException {
+        var stalled = new ArrayList<Runnable>();
+        printed = new Printed(data, new SystemClock(), Duration.ofMillis(1), stalled::add);
+        print("earlier\n");
+        printed.starts("orders", "web");
+        stalled.forEach(Runnable::run);
+        print("own\n");
+        var excerpts = printed.read("orders", List.of(new OutputQuery("web", new OutputQuery.From.Start())));
+        assertThat(excerpts.getFirst().lines()).containsExactly("own");
     }
 
     @Test
