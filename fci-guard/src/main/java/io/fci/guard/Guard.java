@@ -151,7 +151,7 @@ public final class Guard {
                 daemonSeen, log);
         Runtime.getRuntime()
                 .addShutdownHook(Thread.ofPlatform().name("stop")
-                        .unstarted(() -> stop(end, lease, keeper, machine.gate(), watchdog)));
+                        .unstarted(() -> stop(end, lease, keeper, machine.gate(), watchdog, executor)));
 
         // What the start left behind is collected while there is no lease to be late for: the first collection with one would
         // have to copy it, for 5 ms.
@@ -349,7 +349,8 @@ public final class Guard {
     }
 
     /// On SIGTERM: let the groups stop in order, give up the lease, end everything, say so to the other nodes, then end the daemon.
-    private static void stop(OrderlyEnd end, LeaseLoop lease, DaemonKeeper keeper, Gate gate, Watchdog watchdog) {
+    private static void stop(OrderlyEnd end, LeaseLoop lease, DaemonKeeper keeper, Gate gate, Watchdog watchdog,
+            GuardExecutor executor) {
         end.await();
         var done = new CountDownLatch(1);
         lease.tell(new LeaseOrder.Stop(done::countDown));
@@ -364,6 +365,7 @@ public final class Guard {
                 gate.remove();
                 watchdog.disarm();
             }
+            executor.flushOutput();
         } catch (IOException e) {
             StderrLog.error("Shutdown failed", "error", e.getMessage());
         } catch (InterruptedException e) {

@@ -70,7 +70,8 @@ class JournalTest {
             daemon.call(new HandsRequest.Open(orders));
             daemon.spawn(orders, "web", "/bin/sh", "-c", "env; echo complete");
             var output = home.resolve("data/output/orders/web.log");
-            Deadline.until("the process prints", 30_000, () -> Files.readString(output).endsWith("complete\n"));
+            Deadline.until("the process prints", 30_000,
+                    () -> Files.exists(output) && Files.readString(output).endsWith("complete\n"));
             assertThat(output).content().contains("PATH=").doesNotContain("JOURNAL_STREAM");
         }
         Deadline.until("a warning", 30_000, () -> Files.readString(stderr()).contains("<4>fci-guard: "));

@@ -419,11 +419,9 @@ class LauncherTest {
             daemon.adopt(1, 1, List.of(new Standing("a", 1, false)));
             daemon.await(ToDaemon.LeaseHeld.class, held -> held.incarnation() == 1);
             daemon.call(new HandsRequest.Open(ORDERS));
-            // What is written in the very moment in which the file is emptied is lost, so the last line is said again.
-            daemon.spawn(ORDERS, "talk", "/bin/sh", "-c",
-                    "i=0; while [ $i -lt 40000 ]; do echo $i $i $i $i $i $i $i $i $i $i $i $i $i $i; i=$((i+1)); done;"
-                            + " while :; do echo the end; sleep 1; done");
             var previous = home.resolve("data/output/orders/talk.log.1");
+            daemon.spawn(ORDERS, "talk", "/bin/sh", "-c",
+                    "until [ -e $0 ]; do seq 500000; done; echo the end; exec sleep 1000", previous.toString());
             Deadline.until("the last line is kept and the file small", 15_000, () -> {
                 var now = node.output("orders", "talk");
                 var both = (Files.exists(previous) ? Files.readString(previous) : "") + now;

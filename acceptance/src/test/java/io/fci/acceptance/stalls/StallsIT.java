@@ -18,6 +18,7 @@ import io.fci.acceptance.Stall;
 import io.fci.acceptance.Tool;
 import io.fci.client.lease.Lease;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,6 +113,29 @@ class StallsIT {
     @Test
     void aStallOfAllDisksKillsNothing() {
         assertServesThroughDiskStall(Duration.ofSeconds(6));
+    }
+
+    /// The program prints more than the buffer holds, and the disk stalls until it has finished.
+    @Test
+    void aStalledDiskDoesNotBlockAProcessThatPrints() throws IOException {
+        var go = lab.file("print");
+        var done = lab.file("printed");
+        var script = Files.writeString(lab.file("print.sh"),
+                "until [ -e %s ]; do sleep 0.1; done; seq 300000; touch %s; exec sleep 1000".formatted(go, done));
+        create("printer", "--process", "/bin/sh " + script);
+        var before = running("printer");
+        try (var _ = Stall.disks(NODES.stream().map(Lab::data).toList(), LIMIT.multipliedBy(2)).start()) {
+            Files.createFile(go);
+            eventually("it has printed", LIMIT, () -> Files.exists(done), printed -> printed);
+        }
+        eventually("its last line is kept", LIMIT, () -> lab.fci("logs", "printer", "-n", "1", "-o", "name").out(),
+                "300000\n"::equals);
+        var directory = Lab.data(before.owner()).resolve("output/printer").toString();
+        eventually("the gap is reported", LIMIT,
+                () -> lab.onNode(before.owner(), "grep", "-rh", "^fci: dropped [0-9]* lines", directory).out(),
+                notices -> !notices.isEmpty());
+        awaitHealthy();
+        assertThat(running("printer")).isEqualTo(before);
     }
 
     /// Longer than the guard waits for a silent daemon, and then for its replacement.

@@ -23,6 +23,7 @@ import io.fci.guard.executor.probe.ResourceProbes;
 import io.fci.guard.executor.process.Examinations;
 import io.fci.guard.executor.process.LastWords;
 import io.fci.guard.executor.process.Lookout;
+import io.fci.guard.executor.process.OutputCapture;
 import io.fci.guard.executor.process.OutputFiles;
 import io.fci.guard.executor.process.ProcessControl;
 import io.fci.guard.executor.process.Reaper;
@@ -50,6 +51,8 @@ import io.fci.guard.protocol.ToDaemon;
 import io.fci.guard.protocol.ToGuard;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -61,10 +64,12 @@ public final class GuardExecutor {
     private static final long FILE_TIMEOUT_NANOS = 10_000_000_000L;
     /// When that many checks of prerequisites hang, no other is tried.
     private static final int MAX_PREREQUISITE_CHECKS = 8;
+    /// The longest delay of an exit report while the process's last output is not on the disk.
+    private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(2);
 
     /// Three times within the shortest lifetime of an address.
     private static final long KEEP_MILLIS = 500;
-    private static final long OUTPUTS_MILLIS = 1_000;
+    private static final long OLD_OUTPUT_MILLIS = 3_600_000;
     private static final long SHORTEN_MILLIS = 100;
     private static final long EXTENSIONS_MILLIS = 100;
     private static final long KILL_RECORDS_MILLIS = 500;
@@ -82,6 +87,7 @@ public final class GuardExecutor {
     private final AuthorizedSteps steps;
     private final StopSteps stops;
     private final CleanupRecords records;
+    private final OutputCapture outputs;
     private final StopActions stopActions;
     private final AddressControl addresses;
     private final DaemonChange daemonChange;
@@ -111,11 +117,12 @@ public final class GuardExecutor {
         records = new CleanupRecords(new CleanupFiles(run), log);
         daemonChange = new DaemonChange(epochs, stops, records, log);
 
-        var outputs = new OutputFiles(data, log);
+        var outputFiles = new OutputFiles(data, log);
+        outputs = new OutputCapture(outputFiles, OUTPUT_TIMEOUT, chores, log);
         var words = new LastWords(run, log);
         var extensions = new TimeoutExtensions(run, events, lease::timerNanos, log);
         var processes = new ProcessControl(machine.processes(), steps, stops, outputs, new Lookout(
-                2 * RequestQueue.THREADS, RequestQueue.THREADS / 2, FILE_TIMEOUT_NANOS, lease::timerNanos));
+                2 * RequestQueue.THREADS, RequestQueue.THREADS / 2, FILE_TIMEOUT_NANOS, lease::timerNanos), log);
         var examinations = new Examinations(machine.processes(), processes, words, reaper, chores, queue.pool(),
                 lease::timerNanos);
         stopActions = new StopActions(records, machine.undoing(), processes, stops, examinations, extensions,
@@ -134,13 +141,14 @@ public final class GuardExecutor {
                 events, log);
         var starts = new ResourceStarts(processes,
                 new Services(machine.processes(), processes, reaper, chores, records, extensions, run, events, log),
-                new TunnelControl(machine.tunnels(), addresses, processes, steps), reaper, leaseFiles, kills, events);
+                new TunnelControl(machine.tunnels(), addresses, processes, steps), reaper, leaseFiles, kills, outputs,
+                events);
         requests = new GroupRequests(queue, authority, new PendingStarts(), daemonChange, steps, stops, starts,
                 stopActions, examinations, addresses, records, leaseFiles, suspension, fencing, burst);
 
         chores.every(KEEP_MILLIS, "keeper", () -> forEachOpen(addresses::keep));
         chores.every(KILL_RECORDS_MILLIS, "kill records", kills::poll);
-        chores.every(OUTPUTS_MILLIS, "outputs", () -> outputs.tidy(this::isOpen));
+        chores.every(OLD_OUTPUT_MILLIS, "old output", () -> outputFiles.removeOld(this::isOpen, Instant.now()));
         words.onUse(chores.everyWhile(words::isInUse, SHORTEN_MILLIS, "words", words::shorten));
         extensions.onUse(chores.everyWhile(extensions::isInUse, EXTENSIONS_MILLIS, "extensions", extensions::report));
         chores.every(REST_MILLIS, "rest", machine.addresses()::rest);
@@ -304,6 +312,11 @@ public final class GuardExecutor {
             }
         }
         return true;
+    }
+
+    /// Waits briefly until the output of all processes is in its files.
+    public void flushOutput() throws InterruptedException {
+        outputs.flush();
     }
 
     public boolean hasMainProcess() {

@@ -3,6 +3,8 @@ package io.fci.guard.executor;
 import io.fci.guard.executor.address.TunnelControl;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.ownership.OpenEpoch;
+import io.fci.guard.executor.process.OutputCapture;
+import io.fci.guard.executor.process.OutputSource;
 import io.fci.guard.executor.process.ProcessControl;
 import io.fci.guard.executor.process.Reaper;
 import io.fci.guard.executor.service.Service;
@@ -23,7 +25,7 @@ import java.util.function.Consumer;
 /// Starts the main processes of resources, and reports their exits. A start is answered before its process is watched,
 /// so the daemon never learns of the exit first.
 record ResourceStarts(ProcessControl processes, Services services, TunnelControl tunnels, Reaper reaper,
-        LeaseFiles leaseFiles, KillReports kills, Consumer<ToDaemon> events) {
+        LeaseFiles leaseFiles, KillReports kills, OutputCapture outputs, Consumer<ToDaemon> events) {
     private static final int KILL = 9;
 
     /// @param brief see [ProcessControl#spawn]
@@ -77,6 +79,8 @@ record ResourceStarts(ProcessControl processes, Services services, TunnelControl
                 ? new Kept.Main(pid, true, status, ending.signal())
                 : last);
         open.mains().remove(resource, main);
-        events.accept(new ToDaemon.Exited(of.group(), of.epoch(), resource, pid, status, ending.signal()));
+        var exited = new ToDaemon.Exited(of.group(), of.epoch(), resource, pid, status, ending.signal());
+        // The daemon quotes the end of the output file. Only the report waits: a kill or a release does not.
+        outputs.afterWritten(new OutputSource(of.group(), resource), () -> events.accept(exited));
     }
 }

@@ -77,13 +77,22 @@ public record Launch(List<String> argv, List<String> environment, Optional<Path>
 
     /// Starts it and answers its process id. The caller must wait for it ([Child]) or it stays a zombie.
     public Child start() throws SystemCallException {
+        return start(Optional.empty());
+    }
+
+    /// Like [#start()], with `pipe` as its standard output and error in place of [#output].
+    public Child startWithOutput(Descriptor pipe) throws SystemCallException {
+        return start(Optional.of(pipe));
+    }
+
+    private Child start(Optional<Descriptor> pipe) throws SystemCallException {
         try (var arena = Arena.ofConfined()) {
             var actions = arena.allocate(OPAQUE, 16);
             var attributes = arena.allocate(OPAQUE, 16);
             check("posix_spawn_file_actions_init", (int) ACTIONS_INIT.invokeExact(actions));
             check("posix_spawnattr_init", (int) ATTRIBUTES_INIT.invokeExact(attributes));
             try {
-                describeFiles(arena, actions);
+                describeFiles(arena, actions, pipe);
                 describeProcess(arena, attributes);
                 var pid = arena.allocate(JAVA_INT);
                 check("start of " + argv.getFirst(),
@@ -101,9 +110,12 @@ public record Launch(List<String> argv, List<String> environment, Optional<Path>
         }
     }
 
-    private void describeFiles(Arena arena, MemorySegment actions) throws Throwable {
+    private void describeFiles(Arena arena, MemorySegment actions, Optional<Descriptor> pipe) throws Throwable {
         check("addopen", (int) ADD_OPEN.invokeExact(actions, 0, arena.allocateFrom("/dev/null"), READ_ONLY, 0));
-        if (output.isPresent()) {
+        if (pipe.isPresent()) {
+            check("adddup2", (int) ADD_DUP2.invokeExact(actions, pipe.get().number(), 1));
+            check("adddup2", (int) ADD_DUP2.invokeExact(actions, 1, 2));
+        } else if (output.isPresent()) {
             check("addopen", (int) ADD_OPEN.invokeExact(actions, 1, arena.allocateFrom(output.get().toString()),
                     APPEND_CREATE_NOFOLLOW, 0644));
             check("adddup2", (int) ADD_DUP2.invokeExact(actions, 1, 2));

@@ -98,6 +98,7 @@ class BackgroundTest {
         if (executor != null) {
             assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
             assertThat(ask(new HandsRequest.Close(ORDERS))).isEqualTo(new HandsAnswer.Done());
+            executor.flushOutput();
             Files.delete(cgroup);
         }
     }

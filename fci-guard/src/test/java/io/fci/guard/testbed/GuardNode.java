@@ -120,7 +120,8 @@ public final class GuardNode implements AutoCloseable {
     }
 
     public String output(String group, String resource) throws IOException {
-        return Files.readString(home.resolve("data/output").resolve(group).resolve(resource + ".log"));
+        var file = home.resolve("data/output").resolve(group).resolve(resource + ".log");
+        return Files.exists(file) ? Files.readString(file) : "";
     }
 
     @Override

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies new lines of the output files to journald. Processes keep writing to the files, so a stalled journald delays
-/// none of them. For one thread.
+/// Copies new lines of the output files to journald. The guard keeps writing to the files, so a stalled journald delays
+/// no process. For one thread.
 public final class JournalForwarder {
     public static final Path SOCKET = Path.of("/run/systemd/journal/stdout");
 

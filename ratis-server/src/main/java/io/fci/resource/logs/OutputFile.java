@@ -11,9 +11,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 
-/// What one resource printed on this node: the file that its process writes, and the part that the guard cut off that last.
+/// What one resource printed on this node: the file that the guard appends to, and the part that it rotated last.
 final class OutputFile {
-    /// How the guard begins a part of which the beginning is not kept.
+    /// How a guard before 0.4.0 begins a part of which the beginning is not kept.
     private static final byte[] BEGINS_LATER = "... ".getBytes();
 
     private final Path file;

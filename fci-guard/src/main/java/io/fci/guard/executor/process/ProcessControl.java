@@ -15,6 +15,7 @@ import io.fci.guard.linux.Descriptor;
 import io.fci.guard.linux.Launch;
 import io.fci.guard.linux.Signalable;
 import io.fci.guard.linux.Users;
+import io.fci.guard.log.Log;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.SecretValues;
@@ -22,9 +23,7 @@ import io.fci.guard.tunnel.Carrier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,18 +52,20 @@ public final class ProcessControl {
     private final Processes processes;
     private final AuthorizedSteps steps;
     private final StopSteps stops;
-    private final OutputFiles outputs;
+    private final OutputCapture outputs;
     private final Lookout lookout;
+    private final Log log;
     /// The resource whose main process is being launched and may not be listed yet.
     private final Map<GroupEpoch, String> launching = new ConcurrentHashMap<>();
 
-    public ProcessControl(Processes processes, AuthorizedSteps steps, StopSteps stops, OutputFiles outputs,
-            Lookout lookout) {
+    public ProcessControl(Processes processes, AuthorizedSteps steps, StopSteps stops, OutputCapture outputs,
+            Lookout lookout, Log log) {
         this.processes = processes;
         this.steps = steps;
         this.stops = stops;
         this.outputs = outputs;
         this.lookout = lookout;
+        this.log = log;
     }
 
     /// @param as what is known as the main process of the resource
@@ -82,8 +83,11 @@ public final class ProcessControl {
         var given = given(request, warnings, brief);
         var environment = environment(given, user.flatMap(Users.User::account), leaseFile);
         var invocation = command(request, user, given);
-        var output = outputs.prepare(of.group(), request.resource());
-        outputs.warn(output, warnings);
+        var source = new OutputSource(of.group(), request.resource());
+        for (var warning : warnings) {
+            log.warn("Invalid line in an environment file", "line", warning);
+            outputs.printBefore(source, "fci: " + warning + "\n");
+        }
         // One start at a time within a group's epoch: two of the same resource must not both find it free.
         synchronized (open) {
             steps.requireFree(open, request.resource());
@@ -92,18 +96,20 @@ public final class ProcessControl {
             try {
                 var command = authorizer.call(() -> {
                     var joining = processes.joining(of, request.resource(), invocation);
-                    processes.supervise(of, request.resource(), policy(open, request, output));
+                    processes.supervise(of, request.resource(), policy(open, request));
                     processes.limit(of, request.resource(), request.terms().memoryMax(), request.terms().pidsMax());
                     return joining;
                 });
                 var secrets = SecretValues.in(given);
-                var launch = new Launch(command, environment, Optional.of(output), request.directory());
-                var child = authorizer.call(() -> {
-                    open.secrets().put(request.resource(), secrets);
-                    return launch.start();
-                });
-                open.started(request.resource(), as.apply(child), child.pid());
-                return child;
+                var launch = new Launch(command, environment, Optional.empty(), request.directory());
+                try (var output = outputs.open(source)) {
+                    var child = authorizer.call(() -> {
+                        open.secrets().put(request.resource(), secrets);
+                        return launch.startWithOutput(output);
+                    });
+                    open.started(request.resource(), as.apply(child), child.pid());
+                    return child;
+                }
             } finally {
                 launching.remove(of);
             }
@@ -123,7 +129,7 @@ public final class ProcessControl {
         }
     }
 
-    private EscapePolicy policy(OpenEpoch open, HandsRequest.Spawn request, Path output) {
+    private EscapePolicy policy(OpenEpoch open, HandsRequest.Spawn request) {
         var kind = EscapePolicy.Kind.PROCESS;
         if (request.beginning() instanceof HandsRequest.Attending) {
             kind = EscapePolicy.Kind.UNIT;
@@ -133,18 +139,18 @@ public final class ProcessControl {
         var resource = request.resource();
         return new EscapePolicy(kind, kind == EscapePolicy.Kind.UNIT ? request.argv() : List.of(),
                 "enforce".equals(request.env().get(CONTAINMENT)),
-                reason -> fail(open, resource, output, reason));
+                reason -> fail(open, resource, reason));
     }
 
     /// The daemon takes the reason of a failure from the output, where OCF's prefix marks it for any type.
-    private void fail(OpenEpoch open, String resource, Path output, String reason) {
+    private void fail(OpenEpoch open, String resource, String reason) {
         try {
             try {
                 // Otherwise the program would go on printing, also about the death of what it has started. The exit
                 // is reported only after this method has returned (afterEscapeCheck).
                 processes.interrupt(open.id(), resource);
-                Files.writeString(output, "\nocf-exit-reason:" + reason + "\n", StandardOpenOption.CREATE,
-                        StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS);
+                outputs.printAfter(new OutputSource(open.id().group(), resource),
+                        "\nocf-exit-reason:" + reason + "\n");
             } finally {
                 stops.kill(open, resource);
             }
@@ -177,12 +183,13 @@ public final class ProcessControl {
         }
         argv.addAll(List.of("-cp", classes, Carrier.class.getName()));
         argv.addAll(arguments);
-        var output = outputs.prepare(open.id().group(), resource);
         var command = authorizer.call(() -> processes.joining(open.id(), resource, argv));
-        var launch = new Launch(command, List.of("PATH=" + PATH), Optional.of(output), Optional.empty(), ends);
-        var child = authorizer.call(() -> launch.start());
-        open.started(resource, child, child.pid());
-        return child;
+        var launch = new Launch(command, List.of("PATH=" + PATH), Optional.empty(), Optional.empty(), ends);
+        try (var output = outputs.open(new OutputSource(open.id().group(), resource))) {
+            var child = authorizer.call(() -> launch.startWithOutput(output));
+            open.started(resource, child, child.pid());
+            return child;
+        }
     }
 
     /// Returns when it is done.

@@ -15,7 +15,9 @@ import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.ToDaemon;
 import io.fci.guard.testbed.Deadline;
+import io.fci.guard.testbed.Shell;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +65,7 @@ class BadProgramsTest {
     void close() throws Exception {
         assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
         assertThat(ask(new HandsRequest.Close(ORDERS))).isEqualTo(new HandsAnswer.Done());
+        executor.flushOutput();
         assertThat(home.resolve("said")).isEmptyDirectory();
         assertThat(notes).isEmpty();
     }
@@ -167,12 +170,33 @@ class BadProgramsTest {
     /// As resources.md promises.
     @Test
     void ofAProgramThatPrintsVeryMuchTheEndIsKept() throws Exception {
-        start(shell(HUNDRED_MIB + "; touch printed; exec sleep 1000"));
+        // A slow disk could drop so much that the file is never rotated.
+        start(shell("until [ -e output/orders/web.log.1 ]; do seq 100000; done; " + HUNDRED_MIB));
+        assertThat(events.poll(scaled(50), TimeUnit.SECONDS)).isInstanceOf(ToDaemon.Exited.class);
         // While web.log.new exists, a part of the output is in neither file.
-        Deadline.until("its output is short", 50_000, () -> Files.exists(home.resolve("printed"))
+        Deadline.until("its output is complete and short", 50_000, () -> text().endsWith("xxx\nthe end\n")
                 && Files.size(output()) <= OutputFiles.LIMIT && !Files.exists(output().resolveSibling("web.log.new")));
-        assertThat(text()).endsWith("xxx\nthe end\n");
         assertThat(text().length()).isBetween((int) OutputFiles.LIMIT, (int) (3 * OutputFiles.LIMIT));
+    }
+
+    /// Opening a named pipe blocks like opening a file on a stalled disk.
+    @Test
+    @Tag("thorough")
+    void aStalledOutputFileBlocksNoStartExitOrKill() throws Exception {
+        Files.createDirectories(output().getParent());
+        Shell.run("mkfifo", output().toString());
+        start(shell("seq 100000; exit 3"));
+        assertThat(events.poll(scaled(50), TimeUnit.SECONDS)).isInstanceOfSatisfying(ToDaemon.Exited.class,
+                exited -> assertThat(exited.status()).isEqualTo(3));
+        assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
+        start(shell("echo again; touch printed; exec sleep 1000"));
+        Deadline.until("the next process has printed", 50_000, () -> Files.exists(home.resolve("printed")));
+        assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
+        // The blocked write succeeds, because one batch fits into the pipe.
+        try (var _ = new RandomAccessFile(Files.move(output(), home.resolve("pipe")).toFile(), "rw")) {
+            Deadline.until("the rest is written", 50_000,
+                    () -> Files.exists(output()) && text().endsWith("\n100000\nagain\n"));
+        }
     }
 
     /// With what was cut off before.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.guard.log.LogEntry;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -43,8 +44,9 @@ class OldOutputTest {
         outputs.removeOld("silent"::equals, NOW);
         assertThat(old.getParent()).doesNotExist();
         assertThat(List.of(silent, late, early)).allMatch(Files::exists);
-        assertThat(outputs.prepare("deleted", "web")).isEqualTo(old);
-        assertThat(old.getParent()).exists();
+        outputs.append(new OutputSource("deleted", "web"), OutputBuffer.Dropped.NOTHING,
+                ByteBuffer.wrap(new byte[]{'x'}));
+        assertThat(old).hasContent("x");
         assertThat(notes).isEmpty();
     }
 }

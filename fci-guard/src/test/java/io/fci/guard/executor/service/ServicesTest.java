@@ -69,6 +69,7 @@ class ServicesTest {
     void close() throws Exception {
         assertThat(ask(new HandsRequest.Kill(ORDERS, "web"))).isEqualTo(new HandsAnswer.Done());
         assertThat(ask(new HandsRequest.Close(ORDERS))).isEqualTo(new HandsAnswer.Done());
+        executor.flushOutput();
         Deadline.until("its socket is gone", 20_000, () -> {
             try (var left = Files.list(home.resolve("notify"))) {
                 return left.findAny().isEmpty();
