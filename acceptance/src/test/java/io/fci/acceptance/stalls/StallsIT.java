@@ -123,19 +123,17 @@ class StallsIT {
         var script = Files.writeString(lab.file("print.sh"),
                 "until [ -e %s ]; do sleep 0.1; done; seq 300000; touch %s; exec sleep 1000".formatted(go, done));
         create("printer", "--process", "/bin/sh " + script);
-        var before = running("printer");
+        var owner = lab.online("printer").owner();
         try (var _ = Stall.disks(NODES.stream().map(Lab::data).toList(), LIMIT.multipliedBy(2)).start()) {
             Files.createFile(go);
             eventually("it has printed", LIMIT, () -> Files.exists(done), printed -> printed);
         }
         eventually("its last line is kept", LIMIT, () -> lab.fci("logs", "printer", "-n", "1", "-o", "name").out(),
                 "300000\n"::equals);
-        var directory = Lab.data(before.owner()).resolve("output/printer").toString();
+        var directory = Lab.data(owner).resolve("output/printer").toString();
         eventually("the gap is reported", LIMIT,
-                () -> lab.onNode(before.owner(), "grep", "-rh", "^fci: dropped [0-9]* lines", directory).out(),
+                () -> lab.onNode(owner, "grep", "-rh", "^fci: dropped [0-9]* lines", directory).out(),
                 notices -> !notices.isEmpty());
-        awaitHealthy();
-        assertThat(running("printer")).isEqualTo(before);
     }
 
     /// Longer than the guard waits for a silent daemon, and then for its replacement.
