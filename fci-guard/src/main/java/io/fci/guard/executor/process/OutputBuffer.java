@@ -2,6 +2,7 @@ package io.fci.guard.executor.process;
 
 import io.fci.guard.linux.BootClock;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 /// The bytes are outside the heap: the lease thread would wait while a garbage collection copies them.
 final class OutputBuffer {
     static final int BLOCK_BYTES = 8 << 10;
+    private static final long EACH_BYTE = 0x0101_0101_0101_0101L;
 
     /// Output that was lost at one place in a file.
     record Dropped(long lines, long bytes) {
@@ -49,7 +51,7 @@ final class OutputBuffer {
     private final Map<OutputSource, Backlog> backlogs = new HashMap<>();
     private final Set<OutputSource> pending = new LinkedHashSet<>();
     private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>();
-    private final byte[] scratch = new byte[BLOCK_BYTES];
+    private final long[] scratch = new long[BLOCK_BYTES / Long.BYTES];
     private int unallocatedBlocks;
     private boolean urgent;
 
@@ -115,18 +117,30 @@ final class OutputBuffer {
         }
     }
 
+    /// Scans eight bytes at a time, because a flood spends most of the reader's time here.
     private Dropped measure(ByteBuffer bytes) {
-        int size = bytes.remaining();
         long lines = 0;
-        while (bytes.hasRemaining()) {
-            // An array is scanned several times faster than a direct buffer.
-            int count = Math.min(bytes.remaining(), scratch.length);
-            bytes.get(scratch, 0, count);
+        var words = bytes.order(ByteOrder.nativeOrder()).asLongBuffer();
+        while (words.hasRemaining()) {
+            int count = Math.min(words.remaining(), scratch.length);
+            words.get(scratch, 0, count);
             for (int i = 0; i < count; i++) {
-                lines += scratch[i] == '\n' ? 1 : 0;
+                lines += lineBreaks(scratch[i]);
             }
         }
-        return new Dropped(lines, size);
+        for (int i = bytes.position() + words.position() * Long.BYTES; i < bytes.limit(); i++) {
+            lines += bytes.get(i) == '\n' ? 1 : 0;
+        }
+        return new Dropped(lines, bytes.remaining());
+    }
+
+    private static long lineBreaks(long word) {
+        long difference = word ^ ('\n' * EACH_BYTE);
+        long low = 0x7f * EACH_BYTE;
+        // The top bit of a byte is set here unless that byte of the difference is zero.
+        long others = ((difference & low) + low) | difference;
+        // The multiplication adds all bytes into the highest one.
+        return (((~others >>> 7) & EACH_BYTE) * EACH_BYTE) >>> 56;
     }
 
     /// Runs `then` when everything that the source has appended so far is written or dropped: at once, or on the thread

@@ -27,7 +27,8 @@ import java.util.concurrent.locks.LockSupport;
 /// reads all pipes into an [OutputBuffer], and another writes the files. Thread-safe.
 ///
 /// Both threads keep the guard's real-time priority: every garbage collection waits for all threads, so a preempted one
-/// would delay the lease thread. Instead they pause after each small piece of work.
+/// would delay the lease thread. Instead each pauses after a small piece of work, and so uses about a tenth of a
+/// CPU at most.
 public final class OutputCapture {
     static final int BYTES_PER_SOURCE = 1 << 20;
     private static final int TOTAL_BYTES = 8 << 20;
@@ -41,6 +42,9 @@ public final class OutputCapture {
     private static final long WRITE_PAUSE_NANOS = 250_000;
     /// About 16 MB a second, because the Raft log is on the same disk.
     private static final long WRITE_PAUSE_NANOS_PER_BYTE = 60;
+    private static final int PAUSE_PER_WORK = 9;
+    /// Longer work was mostly waiting, for the disk or a CPU.
+    private static final long MAX_PAUSE_NANOS = 10_000_000;
     private static final long LINGER_NANOS = 50_000_000;
     private static final long RETRY_NANOS = 100_000_000;
     private static final long WARNING_INTERVAL_NANOS = 60_000_000_000L;
@@ -71,6 +75,7 @@ public final class OutputCapture {
     private final ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
     private int bytesSincePause;
     private int readsSincePause;
+    private long readingSinceNanos;
 
     /// @param timeout how long [#afterWritten] waits for the disk
     public OutputCapture(OutputFiles files, Duration timeout, Chores chores, Log log) throws SystemCallException {
@@ -159,7 +164,9 @@ public final class OutputCapture {
     private void readPipes() {
         while (true) {
             try {
-                for (long number : news.await(IDLE_MILLIS)) {
+                var ready = news.await(IDLE_MILLIS);
+                readingSinceNanos = BootClock.now();
+                for (long number : ready) {
                     if (number == WAKEUP) {
                         wakeup.reset();
                     } else {
@@ -222,7 +229,12 @@ public final class OutputCapture {
     private void pause() {
         bytesSincePause = 0;
         readsSincePause = 0;
-        LockSupport.parkNanos(READ_PAUSE_NANOS);
+        pauseAfterWork(readingSinceNanos, READ_PAUSE_NANOS);
+        readingSinceNanos = BootClock.now();
+    }
+
+    private static void pauseAfterWork(long beganNanos, long minNanos) {
+        LockSupport.parkNanos(Math.clamp(PAUSE_PER_WORK * (BootClock.now() - beganNanos), minNanos, MAX_PAUSE_NANOS));
     }
 
     private void writeFiles() {
@@ -230,9 +242,10 @@ public final class OutputCapture {
         while (true) {
             try {
                 for (var source : buffer.awaitPending(LINGER_NANOS)) {
+                    long began = BootClock.now();
                     var batch = buffer.take(source, bytes);
                     buffer.finish(batch, write(batch));
-                    LockSupport.parkNanos(WRITE_PAUSE_NANOS + bytes.limit() * WRITE_PAUSE_NANOS_PER_BYTE);
+                    pauseAfterWork(began, WRITE_PAUSE_NANOS + bytes.limit() * WRITE_PAUSE_NANOS_PER_BYTE);
                 }
             } catch (RuntimeException e) {
                 warn("Cannot write the output of resources", e);

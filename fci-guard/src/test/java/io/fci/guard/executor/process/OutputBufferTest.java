@@ -85,6 +85,18 @@ class OutputBufferTest {
     }
 
     @Test
+    void onlyLineBreaksCountAsLines() {
+        var bytes = ByteBuffer.allocate(3 * 256 + 1);
+        for (int value = 0; value < 256; value++) {
+            bytes.put((byte) '\n').put((byte) value).put((byte) value);
+        }
+        buffer.append(WEB, bytes.put((byte) '\n').flip());
+        buffer.finish(take(WEB), false);
+        print(WEB, "next\n");
+        assertThat(take(WEB).dropped()).isEqualTo(new Dropped(256 + 2 + 1, bytes.capacity()));
+    }
+
+    @Test
     void aWaiterWaitsForEarlierOutputOnly() {
         var calls = new AtomicInteger();
         buffer.afterWritten(WEB, calls::incrementAndGet);
