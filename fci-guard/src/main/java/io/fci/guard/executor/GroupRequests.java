@@ -83,6 +83,8 @@ record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pend
                     open.secrets().getOrDefault(r.resource(), SecretValues.NONE).hide(r.text()))));
             case HandsRequest.SetRoutes r -> call.run((open, auth, reply) -> reply
                     .accept(new HandsAnswer.Checked(addresses.setRoutes(open, r.resource(), r.routes(), auth))));
+            case HandsRequest.OpenProbePort r ->
+                call.run((open, auth, reply) -> reply.accept(addresses.openProbePort(open, r, auth)));
             case HandsRequest.CheckAddress r -> call.run((open, _, reply) -> reply
                     .accept(new HandsAnswer.Checked(addresses.present(open, r.resource(), r.address()))));
             case HandsRequest.ConfirmAddress r -> call.run(done((open, _) -> addresses.confirm(open, r)));

@@ -52,6 +52,13 @@ public interface Addresses extends HostAddresses {
     /// Reports each address that has routes whenever the routing tables change.
     void onRouteChange(Consumer<InetAddress> listener);
 
+    /// Listens on a TCP port of the address, and of the node's own addresses behind the gate. [#remove] and
+    /// [#removeMarked] close it before the address goes. Repeating it only verifies the listeners.
+    ///
+    /// @return why it does not listen on one of `nodeAddresses`
+    /// @throws IOException if it does not listen on `address`, and therefore nowhere
+    Optional<String> openProbePort(InetAddress address, int port, List<InetAddress> nodeAddresses) throws IOException;
+
     /// Tells everyone on the link that it is here.
     void announce(Target target, InetAddress address) throws IOException;
 

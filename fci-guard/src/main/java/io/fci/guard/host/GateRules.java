@@ -7,6 +7,8 @@ import io.fci.guard.linux.NfTables.Family;
 import io.fci.guard.linux.NfTables.Place;
 import io.fci.guard.linux.SystemCallException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +28,9 @@ import java.util.stream.Stream;
 ///
 /// Only the source is looked at on the way out and only the destination on the way in, so a node whose gate is closed can
 /// still talk to the next owner of an address.
+///
+/// Probe ports on the node's own addresses are covered too, because the kernel accepts connections for a listener that
+/// hangs. Their packets are dropped: a reset would need a kernel module without which the whole table fails to load.
 final class GateRules {
     private static final String TABLE = "fci_gate";
     private static final Place FILTER = Place.table(Family.INET, TABLE);
@@ -67,8 +72,9 @@ final class GateRules {
 
     /// The table of packets, closed, in place of whatever was there under its name.
     ///
+    /// @param probes the probe ports on addresses of the node
     /// @param times what a [GateRenewal] may prolong it by; none: nothing prolongs it but a change
-    static String filter(Collection<InetAddress> covered, GateTimes times) {
+    static String filter(Collection<InetAddress> covered, Collection<InetSocketAddress> probes, GateTimes times) {
         return """
                 add table inet fci_gate
                 delete table inet fci_gate
@@ -80,6 +86,8 @@ final class GateRules {
                         type filter hook prerouting priority -300; policy accept;
                         ip daddr @vips4 %s != @lease counter drop
                         ip6 daddr @vips6 %3$s != @lease counter drop
+                        ip daddr . tcp dport @probes4 %3$s != @lease counter drop
+                        ip6 daddr . tcp dport @probes6 %3$s != @lease counter drop
                         ip daddr %s ip protocol %s drop
                     }
                     chain leaving {
@@ -93,8 +101,8 @@ final class GateRules {
                         icmp type destination-unreachable icmp code port-unreachable @th,136,8 41 counter drop
                     }
                 }
-                """.formatted(sets(covered), renewal(times), LEASED, GateRenewal.SELF, GateRenewal.PROTOCOL,
-                toRenewal(times));
+                """.formatted(sets(covered) + probeSets(probes), renewal(times), LEASED, GateRenewal.SELF,
+                GateRenewal.PROTOCOL, toRenewal(times));
     }
 
     /// Where a [GateRenewal] is read. What has closed stays closed.
@@ -149,15 +157,47 @@ final class GateRules {
     }
 
     private static String sets(Collection<InetAddress> covered) {
-        return set("vips4", "ipv4_addr", covered, 4) + set("vips6", "ipv6_addr", covered, 16);
+        return set("vips4", "ipv4_addr", covered.stream().filter(GateRules::isIpv4).map(GateRules::text))
+                + set("vips6", "ipv6_addr", covered.stream().filter(each -> !isIpv4(each)).map(GateRules::text));
     }
 
-    private static String set(String name, String type, Collection<InetAddress> covered, int length) {
-        var elements = covered.stream().filter(address -> address.getAddress().length == length)
-                .map(InetAddress::getHostAddress).map(text -> text.replaceFirst("%.*", ""))
-                .collect(Collectors.joining(", "));
+    private static String probeSets(Collection<InetSocketAddress> probes) {
+        var byFamily = probes.stream().collect(Collectors.partitioningBy(probe -> isIpv4(probe.getAddress()),
+                Collectors.mapping(probe -> text(probe.getAddress()) + " . " + probe.getPort(), Collectors.toList())));
+        return set("probes4", "ipv4_addr . inet_service", byFamily.get(true).stream())
+                + set("probes6", "ipv6_addr . inet_service", byFamily.get(false).stream());
+    }
+
+    private static String set(String name, String type, Stream<String> members) {
+        var elements = members.collect(Collectors.joining(", "));
         return "set %s { type %s; %s }\n".formatted(name, type,
                 elements.isEmpty() ? "" : "elements = { " + elements + " };");
+    }
+
+    private static boolean isIpv4(InetAddress address) {
+        return address.getAddress().length == 4;
+    }
+
+    private static String text(InetAddress address) {
+        return address.getHostAddress().replaceFirst("%.*", "");
+    }
+
+    static Change coverProbe(InetSocketAddress probe) {
+        return new Change.Add(probeSet(probe), key(probe));
+    }
+
+    static List<Change> uncoverProbe(InetSocketAddress probe) {
+        return List.of(coverProbe(probe), new Change.Delete(probeSet(probe), key(probe)));
+    }
+
+    private static Place probeSet(InetSocketAddress probe) {
+        return Place.set(Family.INET, TABLE, isIpv4(probe.getAddress()) ? "probes4" : "probes6");
+    }
+
+    /// Each part of a concatenation is padded to four bytes.
+    private static byte[] key(InetSocketAddress probe) {
+        byte[] address = probe.getAddress().getAddress();
+        return ByteBuffer.allocate(address.length + 4).put(address).putShort((short) probe.getPort()).array();
     }
 
     static List<Change> cover(boolean frames, InetAddress address) {
@@ -165,8 +205,10 @@ final class GateRules {
     }
 
     static List<Change> uncoverAll(boolean frames) {
-        return families(frames).flatMap(family -> Stream.of("vips4", "vips6")
-                .map(set -> (Change) new Change.Flush(Place.set(family, TABLE, set)))).toList();
+        return Stream.concat(Stream.of("probes4", "probes6").map(set -> Place.set(Family.INET, TABLE, set)),
+                families(frames).flatMap(family -> Stream.of("vips4", "vips6")
+                        .map(set -> Place.set(family, TABLE, set))))
+                .map(set -> (Change) new Change.Flush(set)).toList();
     }
 
     /// The leading additions make the deletions of what may not be there a success.

@@ -8,10 +8,13 @@ import io.fci.guard.linux.SystemCallException;
 import io.fci.guard.log.Log;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -29,6 +32,8 @@ final class GateTables {
     private final NfTables netlink = NfTables.open();
     private final Log log;
     private final Set<InetAddress> covered = new HashSet<>();
+    /// The probe ports on addresses of the node, by the virtual IP that uses them. Several may share one.
+    private final Map<InetAddress, Set<InetSocketAddress>> probes = new HashMap<>();
     private final Set<Integer> hooked = new HashSet<>();
     private final List<String> concerns = new ArrayList<>();
     private volatile boolean frames = true;
@@ -81,12 +86,12 @@ final class GateTables {
 
     private void loadFilter() throws IOException {
         try {
-            nft.load(GateRules.filter(covered, times));
+            nft.load(GateRules.filter(covered, allProbes(), times));
         } catch (IOException e) {
             if (times.isEmpty()) {
                 throw e;
             }
-            nft.load(GateRules.filter(covered, GateTimes.NONE));
+            nft.load(GateRules.filter(covered, allProbes(), GateTimes.NONE));
             times = GateTimes.NONE;
             concerns.add("the kernel gate is renewed by rule set updates (" + e.getMessage()
                     + "): listing a very large rule set may never finish");
@@ -140,14 +145,7 @@ final class GateTables {
     synchronized void cover(InetAddress address) {
         covered.add(address);
         try {
-            try {
-                netlink.apply(GateRules.cover(frames, address), 0);
-            } catch (SystemCallException e) {
-                if (e.errno() != SystemCallException.ENOENT) {
-                    throw e;
-                }
-                restore();
-            }
+            addOrRestore(GateRules.cover(frames, address));
             if (frames) {
                 hookNew("");
             }
@@ -157,13 +155,47 @@ final class GateTables {
         }
     }
 
+    /// Called before a probe port listens on an address of the node. It stays covered as long as `address` does.
+    synchronized void coverProbe(InetAddress address, InetSocketAddress probe) {
+        probes.computeIfAbsent(address, _ -> new HashSet<>()).add(probe);
+        try {
+            addOrRestore(List.of(GateRules.coverProbe(probe)));
+        } catch (IOException e) {
+            log.warn("Cannot add a probe port to the kernel gate, so it is not gated",
+                    "address", probe.getAddress().getHostAddress(), "port", probe.getPort(), "error", e.getMessage());
+        }
+    }
+
+    private void addOrRestore(List<NfTables.Change> additions) throws IOException {
+        try {
+            netlink.apply(additions, 0);
+        } catch (SystemCallException e) {
+            if (e.errno() != SystemCallException.ENOENT) {
+                throw e;
+            }
+            restore();
+        }
+    }
+
+    private Set<InetSocketAddress> allProbes() {
+        var all = new HashSet<InetSocketAddress>();
+        probes.values().forEach(all::addAll);
+        return all;
+    }
+
     /// Called when `address` is gone, or did not come.
     synchronized void uncover(InetAddress address) {
-        if (!covered.remove(address)) {
+        var unused = probes.remove(address);
+        if (!covered.remove(address) && unused == null) {
             return;
         }
+        var changes = new ArrayList<>(GateRules.uncover(frames, address));
+        if (unused != null) {
+            unused.removeAll(allProbes());
+            unused.forEach(probe -> changes.addAll(GateRules.uncoverProbe(probe)));
+        }
         try {
-            netlink.apply(GateRules.uncover(frames, address), 0);
+            netlink.apply(changes, 0);
         } catch (IOException e) {
             log.warn("Cannot remove a virtual IP from the kernel gate", "address", address.getHostAddress(),
                     "error", e.getMessage());
@@ -172,10 +204,11 @@ final class GateTables {
 
     /// Called when none is here any more, also not those that the kernel took away by itself.
     synchronized void uncoverAll() {
-        if (covered.isEmpty()) {
+        if (covered.isEmpty() && probes.isEmpty()) {
             return;
         }
         covered.clear();
+        probes.clear();
         try {
             netlink.apply(GateRules.uncoverAll(frames), 0);
         } catch (IOException e) {
@@ -197,6 +230,7 @@ final class GateTables {
 
     synchronized void remove() throws IOException {
         covered.clear();
+        probes.clear();
         netlink.apply(GateRules.remove(frames), 0);
     }
 }

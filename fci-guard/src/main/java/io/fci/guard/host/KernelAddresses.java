@@ -30,6 +30,7 @@ final class KernelAddresses implements Addresses {
     private final GroupRoutes groupRoutes;
     private final AddressMonitor monitor;
     private final AddressSearch search;
+    private final ProbeListeners probePorts;
     private final Announcements announcements = new Announcements();
     /// The networks of addresses that are this machine's only ones in them.
     private final Map<InetAddress, LocalAddress> foreign = new ConcurrentHashMap<>();
@@ -44,6 +45,12 @@ final class KernelAddresses implements Addresses {
         this.routes = files.keepRoutes(here);
         this.monitor = new AddressMonitor(netlink);
         this.search = new AddressSearch(netlink, here);
+        this.probePorts = new ProbeListeners((address, probe) -> {
+            if (gate.isPresent()) {
+                gate.get().coverProbe(address, probe);
+            }
+        });
+        probePorts.warmUp();
     }
 
     @Override
@@ -152,6 +159,12 @@ final class KernelAddresses implements Addresses {
     }
 
     @Override
+    public Optional<String> openProbePort(InetAddress address, int port, List<InetAddress> nodeAddresses)
+            throws IOException {
+        return probePorts.open(address, port, nodeAddresses);
+    }
+
+    @Override
     public void announce(Target target, InetAddress address) throws IOException {
         announcements.announce(link(target), address);
     }
@@ -187,6 +200,7 @@ final class KernelAddresses implements Addresses {
 
     @Override
     public void remove(InetAddress address) throws IOException {
+        probePorts.close(address);
         try {
             groupRoutes.remove(address);
         } finally {
@@ -225,6 +239,7 @@ final class KernelAddresses implements Addresses {
 
     @Override
     public void removeMarked() throws IOException {
+        probePorts.closeAll();
         try {
             // First, because the next owner does not wait for thousands of routes to be deleted.
             removeMarkedAddresses();

@@ -5,6 +5,7 @@ import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest.Tickle.Peer;
 import io.fci.guard.protocol.RouteSet;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,11 @@ import java.util.function.Consumer;
 /// Addresses of the demonstration on one machine: every address of 127/8 is there anyway, so adding one only takes note.
 final class LoopbackAddresses implements Addresses {
     private final Set<InetAddress> added = ConcurrentHashMap.newKeySet();
+    private final ProbeListeners probePorts;
+
+    LoopbackAddresses() throws IOException {
+        probePorts = new ProbeListeners((_, _) -> {});
+    }
 
     @Override
     public Target target(InetAddress address, int prefix, Optional<String> interfaceName) throws RefusedException {
@@ -79,6 +85,12 @@ final class LoopbackAddresses implements Addresses {
     }
 
     @Override
+    public Optional<String> openProbePort(InetAddress address, int port, List<InetAddress> nodeAddresses)
+            throws IOException {
+        return probePorts.open(address, port, nodeAddresses);
+    }
+
+    @Override
     public void announce(Target target, InetAddress address) {
         // Nobody listens.
     }
@@ -95,11 +107,13 @@ final class LoopbackAddresses implements Addresses {
 
     @Override
     public void remove(InetAddress address) {
+        probePorts.close(address);
         added.remove(address);
     }
 
     @Override
     public void removeMarked() {
+        probePorts.closeAll();
         added.clear();
     }
 

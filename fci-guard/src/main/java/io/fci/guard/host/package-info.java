@@ -24,6 +24,14 @@
 /// - Rejected: starting a process per renewal. It takes 8 to 19 ms instead of 16 µs.
 /// - Rejected: one element per address. The lease belongs to the node.
 ///
+/// ## A probe port belongs to its virtual IP
+///
+/// The guard listens, so the port outlives the daemon and closes when the guard dies. Every removal of the address
+/// closes it first, so a stop, a kill, a handover and a suspension need no step of their own.
+///
+/// - Rejected: a process per port. It would delay each takeover, and the kernel accepts connections for a frozen one.
+/// - Rejected: one listener on the wildcard address. It would answer on the virtual IPs of other groups.
+///
 /// ## Virtual IPs are host addresses with an FCI marker
 ///
 /// With its network's prefix, an address would be a primary or secondary address of that network, and the kernel would

@@ -9,14 +9,17 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.net.InetAddress;
 
-/// The socket calls that netlink and packet sockets share.
+/// The socket calls that netlink, packet and IP sockets share.
 final class Sockets {
     static final int RAW = 3;
     static final int DONT_WAIT = 0x40;
     static final int SOL_SOCKET = 1;
+    static final int CLOSE_ON_EXEC = 0x80000;
     private static final int ATTACH_FILTER = 26;
-    private static final int CLOSE_ON_EXEC = 0x80000;
+    private static final int AF_INET = 2;
+    private static final int AF_INET6 = 10;
 
     private static final MethodHandle SOCKET = Libc.call("socket",
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
@@ -43,6 +46,21 @@ final class Sockets {
         } catch (Throwable e) {
             throw Libc.impossible(e);
         }
+    }
+
+    static int family(InetAddress address) {
+        return address.getAddress().length == 4 ? AF_INET : AF_INET6;
+    }
+
+    /// A `sockaddr_in` or `sockaddr_in6`.
+    static MemorySegment name(Arena arena, InetAddress address, int port) {
+        byte[] raw = address.getAddress();
+        var name = arena.allocate(raw.length == 4 ? 16 : 28, 4);
+        name.set(ValueLayout.JAVA_SHORT, 0, (short) family(address));
+        name.set(ValueLayout.JAVA_BYTE, 2, (byte) (port >> 8));
+        name.set(ValueLayout.JAVA_BYTE, 3, (byte) port);
+        MemorySegment.copy(raw, 0, name, ValueLayout.JAVA_BYTE, raw.length == 4 ? 4 : 8, raw.length);
+        return name;
     }
 
     static void bind(Descriptor socket, MemorySegment address) throws SystemCallException {

@@ -72,6 +72,9 @@ public final class GuardCodec {
                     .bytes(r.address().getAddress()).i32(r.prefix()).text(r.interfaceName()).flag(r.probe())
                     .i32(r.announceCount()).i32(r.announceIntervalMillis());
             case HandsRequest.SetRoutes r -> r.routes().write(claim(out.tag(88), r.claim()).text(r.resource()));
+            case HandsRequest.OpenProbePort r -> claim(out.tag(87), r.claim()).text(r.resource())
+                    .bytes(r.address().getAddress()).i32(r.port())
+                    .list(r.nodeAddresses(), (p, own) -> p.bytes(own.getAddress()));
             case HandsRequest.RemoveAddress r ->
                 claim(out.tag(7), r.claim()).text(r.resource()).bytes(r.address().getAddress()).flag(r.reset());
             case HandsRequest.CheckAddress r ->
@@ -134,6 +137,8 @@ public final class GuardCodec {
             case 5 -> new HandsRequest.Kill(claim(in), in.text());
             case 7 -> new HandsRequest.RemoveAddress(claim(in), in.text(), address(in), in.flag());
             case 8 -> new HandsRequest.CheckAddress(claim(in), in.text(), address(in));
+            case 87 -> new HandsRequest.OpenProbePort(claim(in), in.text(), address(in), in.i32(),
+                    in.list(GuardCodec::address));
             case 88 -> new HandsRequest.SetRoutes(claim(in), in.text(), RouteSet.read(in));
             case 90 -> new HandsRequest.ConfirmAddress(claim(in), in.text(), address(in));
             case 92 -> new HandsRequest.Tickle(claim(in), in.text(), address(in),

@@ -344,6 +344,20 @@ public sealed interface HandsRequest {
         }
     }
 
+    /// Opens the probe port of an address of the resource, there and on the node's own addresses. It closes with the
+    /// address, and repeating the request verifies it. Refused with SYSTEM if it cannot listen on `address`. The answer
+    /// is [HandsAnswer.Said]: not well, with the reason, if it cannot listen on one of `nodeAddresses`.
+    record OpenProbePort(Claim claim, String resource, InetAddress address, int port,
+            List<InetAddress> nodeAddresses) implements Claimed {
+        public OpenProbePort {
+            NameShape.check("resource", resource);
+            nodeAddresses = List.copyOf(nodeAddresses);
+            if (port < 1 || port > 65_535) {
+                throw new IllegalArgumentException("port " + port + " is not within 1 to 65535");
+            }
+        }
+    }
+
     /// Removes an address. With `reset` it ends the TCP connections to it right before, whoever serves them, so that both sides see
     /// a reset: afterwards none would reach the clients.
     record RemoveAddress(Claim claim, String resource, InetAddress address, boolean reset) implements Claimed {

@@ -126,7 +126,7 @@ final class FakeMachine implements Machine {
             case "removeMarked" -> present.removeIf(_ -> true);
             case "has" -> present.contains(args[0]);
             case "marked" -> List.copyOf(present);
-            case "cutOff" -> Optional.empty();
+            case "cutOff", "openProbePort" -> Optional.empty();
             case "look" -> new HandsAnswer.Seen(Optional.empty(), Optional.empty());
             case "setRoutes" -> twice((Authorizer) args[2], "route.add");
             case "tickle" -> twice((Authorizer) args[2], "packet.send");

@@ -5,6 +5,7 @@ import static io.fci.guard.executor.ExecutorFixture.refusal;
 import static io.fci.guard.executor.ExecutorFixture.until;
 import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fci.guard.executor.ownership.OpenEpoch;
@@ -25,7 +26,10 @@ import io.fci.guard.protocol.Tunnelled;
 import io.fci.guard.testbed.Shell;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,7 +71,10 @@ class KernelSuspensionTest {
         private static final InetAddress VIP4 = InetAddress.ofLiteral("10.77.0.50");
         private static final InetAddress VIP6 = InetAddress.ofLiteral("fd77::50");
         private static final InetAddress OTHER_VIP = InetAddress.ofLiteral("10.77.0.51");
+        private static final InetAddress NODE4 = InetAddress.ofLiteral("10.77.0.11");
+        private static final InetAddress NODE6 = InetAddress.ofLiteral("fd77::11");
         private static final int PORT = 7_000;
+        private static final int PROBE_PORT = 9_999;
         /// Echoes TCP. It also sends UDP from the virtual IP without a pause, and exits if that fails once.
         private static final String SERVER = """
                 import os, select, signal, socket, sys
@@ -127,6 +134,7 @@ class KernelSuspensionTest {
             guard.acquire();
             machine.gate().openUntil(guard.lease.state().deadlineNanos());
             assertThat(machine.gate().awaitApplied(60 * ExecutorFixture.SECOND)).isTrue();
+            theGateCoversOnlyTheGuardsOwnProbePorts();
             var pid = startOrders();
             var routes = routes();
             assertThat(routes).contains("10.9.0.0/24", "fd09::/64", "src 10.77.0.50", "from 2001:db8::5efe:a4d:b");
@@ -146,14 +154,60 @@ class KernelSuspensionTest {
                 assertThat(routes()).isEqualTo(routes);
                 assertEchoes(four, six);
             }
+            assertProbesAnswer(PROBE_PORT, NODE4, NODE6, VIP4, VIP6);
             assertThat(guard.toDaemon).noneMatch(ToDaemon.Exited.class::isInstance);
             killedWithoutAThaw(pid);
+        }
+
+        /// The listeners stay open while the gate is closed, as those of a guard that hangs.
+        private void theGateCoversOnlyTheGuardsOwnProbePorts() throws Exception {
+            var group = new Claim(1, "probed", 6);
+            int taken = PROBE_PORT + 1;
+            guard.succeed(new HandsRequest.Open(group, TERMS));
+            addAddress(group, "four", VIP4, 24);
+            addAddress(group, "six", VIP6, 64);
+            try (var _ = new ServerSocket(taken, 50, NODE4)) {
+                openProbePort(group, "four", VIP4, PROBE_PORT);
+                openProbePort(group, "six", VIP6, taken);
+                assertProbesAnswer(PROBE_PORT, NODE4, NODE6, VIP4);
+                assertProbesAnswer(taken, NODE6, VIP6);
+
+                machine.gate().close();
+                assertThat(machine.gate().awaitApplied(60 * ExecutorFixture.SECOND)).isTrue();
+                for (var address : List.of(NODE4, NODE6)) {
+                    try (var client = new Socket()) {
+                        assertThatThrownBy(() -> client.connect(new InetSocketAddress(address, PROBE_PORT), 100))
+                                .isInstanceOf(SocketTimeoutException.class);
+                    }
+                }
+                assertProbesAnswer(taken, NODE4);
+                machine.gate().openUntil(guard.lease.state().deadlineNanos());
+                assertProbesAnswer(PROBE_PORT, NODE4, NODE6, VIP4);
+            }
+
+            guard.succeed(new HandsRequest.Kill(group, "six"));
+            guard.succeed(new HandsRequest.Kill(group, "four"));
+            guard.succeed(new HandsRequest.Close(group));
+            assertThat(Shell.run("ss", "-Hlnt")).isBlank();
+            assertThat(Shell.run("nft", "list", "ruleset")).doesNotContain("10.77.0.11", "fd77::11");
+        }
+
+        private void openProbePort(Claim group, String resource, InetAddress address, int port) {
+            guard.succeed(new HandsRequest.OpenProbePort(group, resource, address, port, List.of(NODE4, NODE6)));
+        }
+
+        private static void assertProbesAnswer(int port, InetAddress... addresses) throws IOException {
+            for (var address : addresses) {
+                new Socket(address, port).close();
+            }
         }
 
         private long startOrders() throws IOException, InterruptedException {
             guard.succeed(new HandsRequest.Open(ORDERS, TERMS));
             addAddress(ORDERS, "four", VIP4, 24);
             addAddress(ORDERS, "six", VIP6, 64);
+            openProbePort(ORDERS, "four", VIP4, PROBE_PORT);
+            openProbePort(ORDERS, "six", VIP6, PROBE_PORT);
             setRoute("four", VIP4, "10.9.0.0", 24, "10.77.0.1");
             setRoute("six", VIP6, "fd09::", 64, "fd77::1");
             // As a start script would.
@@ -188,6 +242,7 @@ class KernelSuspensionTest {
         private void suspendedByTheGuard() throws Exception {
             suspend(ORDERS);
             assertThat(routes()).doesNotContain("10.9.0.0", "fd09::", "10.77.0.50").contains("10.8.0.0/24");
+            assertThat(Shell.run("ss", "-Hlnt")).doesNotContain(":" + PROBE_PORT);
             var close = guard.send(new HandsRequest.Close(ORDERS));
             guard.awaitHeld(1);
             guard.resume(ORDERS);

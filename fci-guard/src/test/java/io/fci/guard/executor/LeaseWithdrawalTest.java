@@ -47,7 +47,7 @@ class LeaseWithdrawalTest {
     /// Every other call only reads, kills or removes.
     private static final Set<String> CHANGES = Set.of("processes.open", "processes.joining", "processes.examining",
             "addresses.add", "addresses.keep", "addresses.announce", "addresses.endConnections", "route.add",
-            "packet.send", "tunnels.open", "tunnel.route");
+            "packet.send", "tunnels.open", "tunnel.route", "addresses.openProbePort");
 
     private static final FakeMachine MACHINE = new FakeMachine();
     private static ExecutorFixture guard;
@@ -100,6 +100,8 @@ class LeaseWithdrawalTest {
                     10)),
             new Case("SetRoutes", claim -> new HandsRequest.SetRoutes(claim, "r",
                     new RouteSet(VIP, List.of(), true, List.of()))).after(LeaseWithdrawalTest::address),
+            new Case("OpenProbePort", claim -> new HandsRequest.OpenProbePort(claim, "r", VIP, 9_999, List.of()))
+                    .after(LeaseWithdrawalTest::address),
             new Case("RemoveAddress", claim -> new HandsRequest.RemoveAddress(claim, "r", VIP, true))
                     .after(LeaseWithdrawalTest::address),
             new Case("CheckAddress", claim -> new HandsRequest.CheckAddress(claim, "r", VIP))

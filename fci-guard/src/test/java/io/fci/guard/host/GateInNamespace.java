@@ -12,6 +12,7 @@ import io.fci.guard.log.LogEntry;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.Shell;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -25,6 +26,8 @@ import java.util.stream.IntStream;
 final class GateInNamespace {
     private static final InetAddress V4 = InetAddress.ofLiteral("10.1.2.3");
     private static final InetAddress V6 = InetAddress.ofLiteral("fd00::5");
+    private static final InetSocketAddress PROBE4 = new InetSocketAddress(InetAddress.ofLiteral("10.1.2.11"), 9_999);
+    private static final InetSocketAddress PROBE6 = new InetSocketAddress(InetAddress.ofLiteral("fd00::11"), 9_999);
     private static final int RENEWALS = 2_000;
     private static final long LEASE_NANOS = 300_000_000;
     private static final int ELEMENTS_OF_OTHERS = 100_000;
@@ -42,6 +45,7 @@ final class GateInNamespace {
         assertThat(rules()).contains("device \"one\"", "device \"two\"").as("left behind").contains("10.1.2.3");
         holdsBackWrongAnswersAboutTunnels();
         coversAddresses(tables);
+        coversAProbePortUntilItsLastAddressIsGone(tables);
         hooksANewInterface(tables);
         hooksWhatStaysWhileOthersComeAndGo(tables, notes);
         prolongsOnlyWhatIsOpen(tables);
@@ -116,6 +120,17 @@ final class GateInNamespace {
         tables.cover(V4);
         tables.uncoverAll();
         assertThat(rules()).doesNotContain("10.1.2.3", "fd00::5");
+    }
+
+    private static void coversAProbePortUntilItsLastAddressIsGone(GateTables tables) throws Exception {
+        tables.coverProbe(V4, PROBE4);
+        tables.coverProbe(V4, PROBE6);
+        tables.coverProbe(V6, PROBE6);
+        assertThat(rules()).contains("10.1.2.11 . 9999", "fd00::11 . 9999");
+        tables.uncover(V4);
+        assertThat(rules()).doesNotContain("10.1.2.11").contains("fd00::11 . 9999");
+        tables.uncoverAll();
+        assertThat(rules()).doesNotContain("fd00::11");
     }
 
     private static void hooksANewInterface(GateTables tables) throws Exception {
@@ -262,10 +277,13 @@ final class GateInNamespace {
         gate.openUntil(BootClock.now() + 300_000_000L);
         Deadline.until("closed by the kernel", 5_000, () -> leases() == 0);
 
+        tables.coverProbe(V4, PROBE4);
+        tables.coverProbe(V4, PROBE6);
         Shell.run("nft", "flush", "ruleset");
         gate.openUntil(BootClock.now() + 60_000_000_000L);
         Deadline.until("back", 5_000, () -> leases() == 2);
         assertThat(rules().split("10.1.2.3", -1)).as("with its addresses, in both tables").hasSize(3);
+        assertThat(rules()).contains("10.1.2.11 . 9999", "fd00::11 . 9999");
         assertThat(notes).singleElement().asString().contains("Restored the nftables tables");
         gate.remove();
         assertThat(rules()).isBlank();

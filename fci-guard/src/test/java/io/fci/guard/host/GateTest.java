@@ -24,7 +24,7 @@ class GateTest {
     void onTheWayOutOnlyTheSourceCountsAndOnTheWayInOnlyTheDestination() {
         // A node whose gate is closed must be able to talk to the next owner of the address.
         var rules = GateRules.filter(List.of(InetAddress.ofLiteral("10.1.2.3"), InetAddress.ofLiteral("fd00::5")),
-                GateTimes.upTo(300_000_000));
+                List.of(), GateTimes.upTo(300_000_000));
         var leaving = rules.indexOf("chain leaving");
         assertThat(rules.substring(0, leaving)).contains("daddr").doesNotContain("saddr");
         assertThat(rules.substring(leaving)).contains("saddr").doesNotContain("daddr");

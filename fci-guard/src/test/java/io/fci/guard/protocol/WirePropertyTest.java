@@ -187,6 +187,8 @@ class WirePropertyTest {
                 Combinators.combine(claims(), names(), addresses(), Arbitraries.of(true, false))
                         .as(HandsRequest.RemoveAddress::new),
                 Combinators.combine(claims(), names(), routeSets()).as(HandsRequest.SetRoutes::new),
+                Combinators.combine(claims(), names(), addresses(), ports(), addresses().list().ofMaxSize(2))
+                        .as(HandsRequest.OpenProbePort::new),
                 Combinators.combine(claims(), names(), addresses()).as(HandsRequest.CheckAddress::new),
                 Combinators.combine(claims(), names(), addresses()).as(HandsRequest.ConfirmAddress::new),
                 Combinators.combine(claims(), names(), addresses()).as(HandsRequest.Announce::new),

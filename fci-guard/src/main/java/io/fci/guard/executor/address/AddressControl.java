@@ -87,11 +87,33 @@ public final class AddressControl {
         }));
     }
 
-    /// Adds an address again after a suspension.
+    /// The lock orders this with every removal of the address: either it is refused, or the removal closes the port.
+    public HandsAnswer.Said openProbePort(OpenEpoch open, HandsRequest.OpenProbePort request, Authorizer authorizer)
+            throws IOException, RefusedException {
+        var address = request.address();
+        synchronized (addresses) {
+            if (!open.hasAddress(request.resource(), address)) {
+                throw new RefusedException(HandsReason.NOT_RUNNING,
+                        "address " + address.getHostAddress() + " was removed before its probe port was opened");
+            }
+            var failure = authorizer.call(() -> {
+                open.addresses().computeIfPresent(address, (_, old) -> old.withProbePort(request));
+                return addresses.openProbePort(address, request.port(), request.nodeAddresses());
+            });
+            return new HandsAnswer.Said(failure.isEmpty(), failure.orElse(""));
+        }
+    }
+
+    /// Adds an address and opens its probe port again after a suspension.
     public void restoreAddress(OpenEpoch open, InetAddress address, Authorizer authorizer)
             throws IOException, RefusedException {
         synchronized (addresses) {
             steps.restoreAddress(open, address, lifetimeSeconds, authorizer);
+            var assigned = open.addresses().get(address);
+            if (assigned != null && assigned.probePort().isPresent()) {
+                // The daemon's next check reports a port that is taken on an address of the node.
+                openProbePort(open, assigned.probePort().get(), authorizer);
+            }
         }
     }
 

@@ -95,7 +95,10 @@ public final class AuthorizedSteps {
             int seconds, Authorizer authorizer) throws IOException, RefusedException {
         authorizer.perform(() -> {
             addresses.add(target, address, seconds);
-            open.addresses().put(address, new OpenEpoch.Address(resource, target, Optional.empty(), Optional.empty()));
+            // The probe port has stayed open if another program had removed the address.
+            var probePort = Optional.ofNullable(open.addresses().get(address)).flatMap(OpenEpoch.Address::probePort);
+            open.addresses().put(address,
+                    new OpenEpoch.Address(resource, target, Optional.empty(), Optional.empty(), probePort));
         });
     }
 

@@ -26,13 +26,17 @@ public final class OpenEpoch {
     ///
     /// @param tunnelRoute adds the route of the tunnel that the address is on
     public record Address(String resource, HostAddresses.Target target, Optional<RouteSet> routes,
-            Optional<Authorizer.Step> tunnelRoute) {
+            Optional<Authorizer.Step> tunnelRoute, Optional<HandsRequest.OpenProbePort> probePort) {
         public Address withRoutes(RouteSet next) {
-            return new Address(resource, target, Optional.of(next), tunnelRoute);
+            return new Address(resource, target, Optional.of(next), tunnelRoute, probePort);
         }
 
         public Address withTunnelRoute(Authorizer.Step next) {
-            return new Address(resource, target, routes, Optional.of(next));
+            return new Address(resource, target, routes, Optional.of(next), probePort);
+        }
+
+        public Address withProbePort(HandsRequest.OpenProbePort next) {
+            return new Address(resource, target, routes, tunnelRoute, Optional.of(next));
         }
     }
 

@@ -160,6 +160,10 @@ public final class StopSteps {
             if (addresses.has(entry.getKey())) {
                 throw notStopped(open.id(), stillPresent(entry.getKey()).reason(), entry.getValue().resource());
             }
+            // Another program's removal of the address does not close its probe port.
+            if (entry.getValue().probePort().isPresent()) {
+                throw notStopped(open.id(), "a probe port is still open", entry.getValue().resource());
+            }
         }
     }
 
