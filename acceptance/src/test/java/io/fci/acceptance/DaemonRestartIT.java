@@ -27,6 +27,7 @@ class DaemonRestartIT {
     private static final Duration WHOLE = Duration.ofSeconds(60);
     private static final int TIMES = 3;
     private static final long KILL_NANOS = 100_000_000;
+    private static final int PROBE_PORT = 9_999;
 
     @AutoClose
     private Lab lab;
@@ -35,7 +36,7 @@ class DaemonRestartIT {
     @BeforeAll
     void up() {
         lab = Lab.up(Plan.DEFAULT);
-        orders = Instance.create(lab, "orders", 50, List.of("--child"));
+        orders = Instance.create(lab, "orders", 50, List.of("--child"), "--probe-port", "" + PROBE_PORT);
     }
 
     @BeforeEach
@@ -123,6 +124,29 @@ class DaemonRestartIT {
         assertThat(orders.online()).isEqualTo(before);
     }
 
+    private boolean answersProbe(String address, int port) {
+        return lab.onClient("timeout", "1", "bash", "-c", "exec 3<>/dev/tcp/" + address + "/" + port).code() == 0;
+    }
+
+    private void awaitProbe(String address, int port) {
+        eventually(address + " answers probes", WHOLE, () -> answersProbe(address, port), answers -> answers);
+    }
+
+    /// The launcher hangs too, so nothing but the gate keeps the kernel from accepting connections.
+    @Test
+    void theProbePortOfAHungGuardIsSilentWhenAnotherNodeTakesOver() {
+        var before = orders.online();
+        var address = lab.plan.address(before.owner());
+        awaitProbe(address, PROBE_PORT);
+        lab.pause(before.owner(), "processes");
+        try {
+            awaitProbe(lab.plan.address(orders.onlineAfter(before.epoch(), WHOLE).owner()), PROBE_PORT);
+            assertThat(answersProbe(address, PROBE_PORT)).isFalse();
+        } finally {
+            lab.resume(before.owner());
+        }
+    }
+
     private static void whileNoDaemonStays(String node, Runnable what) {
         var over = new AtomicBoolean();
         var killer = Thread.ofPlatform().daemon().name("killer").start(() -> {
@@ -142,10 +166,12 @@ class DaemonRestartIT {
     @Test
     void whenNoDaemonStaysAGroupThatNoOtherNodeCanTakeKeepsRunning() {
         var node = lab.plan.others(orders.online().owner()).getFirst();
-        var pinned = Instance.create(lab, "pinned", 51, "--possible", node);
+        var pinned = Instance.create(lab, "pinned", 51, "--possible", node, "--probe-port", "" + (PROBE_PORT + 1));
         var before = pinned.answers();
         whileNoDaemonStays(node, () -> {
             lab.await(node + " reports its trouble", WHOLE, s -> s.node(node).unattended().equals("DAEMON_FAILED"));
+            awaitProbe(lab.plan.address(node), PROBE_PORT + 1);
+            awaitProbe(pinned.address(), PROBE_PORT + 1);
             // As long again as the guard waited for a daemon.
             long later = BootTime.now() + Duration.ofSeconds(10).toNanos();
             eventually("it keeps running", WHOLE, () -> pinned.diary().latest().orElseThrow().last(),
@@ -169,6 +195,7 @@ class DaemonRestartIT {
             Measured.millis("no daemon any more, last to first answer", next.gapMillis());
             assertThat(orders.seen().owner()).isNotEqualTo(before.owner());
             assertThat(Places.ofGroups(before.owner())).isEmpty();
+            assertThat(answersProbe(lab.plan.address(before.owner()), PROBE_PORT)).isFalse();
             lab.await("three nodes up", WHOLE, s -> s.nodes().stream().allMatch(Seen.Node::up));
             assertThat(sampler.end().violations()).as("moments at which two nodes had the address").isEmpty();
         }

@@ -374,7 +374,6 @@ public final class Monitor implements AutoCloseable {
             }
             case Input.StoppedByGuard(var key, var reason) -> {
                 upkeep.stoppedByGuard(key, reason);
-                // A probe port must not stay open until the lease resumes.
                 residents.retain(upkeep::has);
             }
             case Input.Obstacle(var key, var reason) -> upkeep.suspensionObstacle(key, reason);

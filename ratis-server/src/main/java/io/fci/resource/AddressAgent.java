@@ -12,7 +12,6 @@ import io.fci.transport.guard.ResourceStart;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,9 +30,7 @@ final class AddressAgent implements Agent {
     private final RouteUpkeep routes;
     private final Surroundings surroundings;
     private final Clock clock;
-    private volatile Optional<ProbePort> probePort = Optional.empty();
-    private volatile Runnable closeNodePort = () -> {};
-    private volatile boolean resumed;
+    private final Optional<NodeProbePorts.Port> probePort;
 
     AddressAgent(Hands hands, GroupClaim claim, String resource, ResourceKind.Address kind,
             boolean vacated, Surroundings surroundings, Clock clock) {
@@ -47,6 +44,9 @@ final class AddressAgent implements Agent {
         this.routes = new RouteUpkeep(hands, claim, resource, kind, surroundings, clock);
         this.connections = new Connections(hands, claim, resource, address(), kind.clients().resets(),
                 surroundings);
+        this.probePort = kind.clients().probePort().stream()
+                .mapToObj(port -> surroundings.probePorts().register(hands, claim, resource, address(), port))
+                .findFirst();
     }
 
     @Override
@@ -54,7 +54,7 @@ final class AddressAgent implements Agent {
         requireNetwork();
         take(care.start());
         routes.apply();
-        answerProbes();
+        openProbePort();
         connections.endLast();
     }
 
@@ -84,29 +84,15 @@ final class AddressAgent implements Agent {
         }
     }
 
-    private void answerProbes() throws AgentFailed {
-        if (kind.clients().probePort().isPresent() && probePort.filter(ProbePort::isOpen).isEmpty()) {
-            closeProbePorts();
-            int port = kind.clients().probePort().getAsInt();
-            probePort = Optional.of(ProbePort.open(address(), port));
-            closeNodePort = surroundings.openNodeProbePort(claim, resource, port);
+    private void openProbePort() throws AgentFailed, HandsRefused {
+        if (probePort.isPresent()) {
+            probePort.get().open();
         }
-    }
-
-    private void closeProbePorts() {
-        closeNodePort.run();
-        probePort.ifPresent(ProbePort::close);
-    }
-
-    /// The port was open in the daemon that has ended.
-    @Override
-    public void resume(OptionalLong main) {
-        resumed = true;
     }
 
     @Override
     public void leave() {
-        closeProbePorts();
+        probePort.ifPresent(NodeProbePorts.Port::unregister);
     }
 
     @Override
@@ -116,7 +102,7 @@ final class AddressAgent implements Agent {
 
     @Override
     public void stop() throws HandsRefused {
-        closeProbePorts();
+        probePort.ifPresent(NodeProbePorts.Port::unregister);
         connections.endWithAddress();
     }
 
@@ -125,13 +111,7 @@ final class AddressAgent implements Agent {
         take(care.check());
         requireNetwork();
         routes.check();
-        if (resumed) {
-            answerProbes();
-            resumed = false;
-        }
-        if (probePort.filter(port -> !port.isOpen()).isPresent()) {
-            throw new AgentFailed("the probe port of " + kind.ip() + " stopped listening");
-        }
+        openProbePort();
     }
 
     private void take(Next first) throws AgentFailed, HandsRefused, InterruptedException {

@@ -1,104 +1,80 @@
 package io.fci.resource;
 
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
 import java.net.InetAddress;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Opens probe ports on the node's own addresses, because some load balancers probe the machine. The kernel gate does
-/// not cover those addresses, so a port is open only while a group that uses it has its lease. Thread-safe.
-public final class NodeProbePorts implements AutoCloseable {
-    public static final Duration INTERVAL = Duration.ofMillis(500);
-
-    private static final Logger LOG = LoggerFactory.getLogger(NodeProbePorts.class);
+/// Has the guard open probe ports, and collects the warnings about them. A port listens on the node's own addresses
+/// too, because some load balancers probe the machine. The guard closes it with its virtual IP. Thread-safe.
+public final class NodeProbePorts {
     private static final int MAX_WARNINGS = 3;
 
-    private final Hands guard;
-    private final List<InetAddress> addresses;
-    private final Map<Use, Boolean> leased = new ConcurrentHashMap<>();
-    private final Map<Integer, List<ProbePort>> open = new HashMap<>();
-    private final Map<Integer, String> failures = new ConcurrentSkipListMap<>();
-    private final Runnable used;
+    private final List<InetAddress> nodeAddresses;
+    private final Map<Key, Port> ports = new ConcurrentHashMap<>();
 
-    private record Use(GroupClaim claim, String resource, int port) {}
+    private record Key(GroupClaim claim, String resource) {}
 
-    /// @param used makes the caller begin to call [#followLeases]; must not block
-    public NodeProbePorts(Hands guard, List<InetAddress> addresses, Runnable used) {
-        this.guard = guard;
-        this.addresses = addresses;
-        this.used = used;
+    public NodeProbePorts(List<InetAddress> nodeAddresses) {
+        this.nodeAddresses = List.copyOf(nodeAddresses);
     }
 
-    /// @return ends this use of the port
-    public Runnable use(GroupClaim claim, String resource, int port) {
-        var use = new Use(claim, resource, port);
-        leased.put(use, true);
-        update();
-        used.run();
-        return () -> {
-            leased.remove(use);
-            update();
-        };
+    /// Replaces the port of the resource's previous start.
+    Port register(Hands hands, GroupClaim claim, String resource, InetAddress address, int number) {
+        var port = new Port(hands, new Key(claim, resource), address, number);
+        ports.put(port.key, port);
+        return port;
     }
 
-    /// The ports that another program has.
+    /// The ports that another program has on an address of the node.
     public List<String> warnings() {
-        return failures.values().stream().limit(MAX_WARNINGS).toList();
+        return ports.values().stream().flatMap(port -> port.warning.stream()).distinct().sorted().limit(MAX_WARNINGS)
+                .toList();
     }
 
-    /// @return whether to call again after [#INTERVAL]
-    public boolean followLeases() {
-        leased.keySet().forEach(use -> leased.replace(use, holdsLease(use.claim())));
-        update();
-        return !leased.isEmpty();
-    }
+    /// The probe port of one resource.
+    final class Port {
+        private final Hands hands;
+        private final Key key;
+        private final InetAddress address;
+        private final int number;
+        private volatile Optional<String> warning = Optional.empty();
 
-    private boolean holdsLease(GroupClaim claim) {
-        try {
-            return guard.left(claim).isPositive();
-        } catch (HandsRefused e) {
-            LOG.debug("Probe port has no lease: group={} error={}", claim.group(), e.getMessage());
-            return false;
+        private Port(Hands hands, Key key, InetAddress address, int number) {
+            this.hands = hands;
+            this.key = key;
+            this.address = address;
+            this.number = number;
         }
-    }
 
-    private synchronized void update() {
-        var wanted = leased.entrySet().stream().filter(Map.Entry::getValue).map(each -> each.getKey().port()).toList();
-        for (var port : List.copyOf(open.keySet())) {
-            if (!wanted.contains(port)) {
-                open.remove(port).forEach(ProbePort::close);
-                failures.remove(port);
-            }
-        }
-        wanted.forEach(port -> open.computeIfAbsent(port, this::listen));
-    }
-
-    /// A port that is taken is not tried again: its program could lose it during a restart.
-    private List<ProbePort> listen(int port) {
-        var listeners = new ArrayList<ProbePort>();
-        for (var address : addresses) {
+        /// Opens the port, or verifies that it is still open.
+        void open() throws AgentFailed, HandsRefused {
             try {
-                listeners.add(ProbePort.open(address, port));
-            } catch (AgentFailed e) {
-                failures.put(port, e.getMessage()
-                        + "; the port answers only on the virtual IP until you free it and restart that address");
+                var answer = hands.call(() -> new HandsRequest.OpenProbePort(key.claim().wire(), key.resource(),
+                        address, number, nodeAddresses), HandsAnswer.Said.class);
+                warning = answer.well()
+                        ? Optional.empty()
+                        : Optional.of(answer.words()
+                                + "; the port answers only on the virtual IP until you free it and restart that"
+                                + " address");
+            } catch (HandsRefused e) {
+                if (e.reason() != HandsRefused.Reason.SYSTEM) {
+                    throw e;
+                }
+                // Without the reason, which would make a port in use count as a failure of the link.
+                throw new AgentFailed(e.getMessage());
             }
         }
-        return listeners;
-    }
 
-    @Override
-    public void close() {
-        leased.clear();
-        update();
+        /// Ends its warning, and does not close it.
+        void unregister() {
+            ports.remove(key, this);
+        }
     }
 }

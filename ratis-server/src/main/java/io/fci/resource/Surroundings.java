@@ -1,7 +1,6 @@
 package io.fci.resource;
 
 import io.fci.core.state.ResourceKind;
-import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.Peer;
 import java.net.InetAddress;
@@ -28,11 +27,8 @@ public interface Surroundings {
         return false;
     }
 
-    /// Opens a probe port on the node's own addresses too.
-    ///
-    /// @return closes it
-    default Runnable openNodeProbePort(GroupClaim claim, String resource, int port) {
-        return () -> {};
+    default NodeProbePorts probePorts() {
+        return new NodeProbePorts(List.of());
     }
 
     /// The hosts whose traffic the routes of a group must not change. Does not block.

@@ -201,7 +201,7 @@ public final class FciServer implements AutoCloseable {
                 new MemberMachines(config.node(), journal::state, shared.guard(), others), new Remembered(),
                 shared.networks(), new ClusterHosts(shared.network().directory(), journal::state),
                 new EarlyProbes(config.node(), journal::state, shared.guard(), clock, Thread::startVirtualThread),
-                openProbePorts(shared), shared.copies(), shared.units());
+                new NodeProbePorts(config.addresses()), shared.copies(), shared.units());
         var duplicates = new DuplicateClaims(shared.network().directory(),
                 node -> journal.state().node(node).filter(Node::isUp).isPresent(),
                 // While this node holds a lease, a quorum works and soon declares a member lost that holds none.
@@ -370,14 +370,6 @@ public final class FciServer implements AutoCloseable {
         return keep(new HttpService(new HttpService.Backend(config, shared.credentials(), shared.journal(),
                 api.services(), new LeaseOfGuard(shared.guard(), news), clock),
                 () -> metrics.map(MetricsExporter::route).stream().toList()));
-    }
-
-    private NodeProbePorts openProbePorts(Shared shared) {
-        var task = keep(new BackgroundTask("node-probe-ports"));
-        var ports = keep(new NodeProbePorts(shared.guard(), config.addresses(), task::wake));
-        task.start(BackgroundTask.UNTIL_WOKEN,
-                () -> ports.followLeases() ? NodeProbePorts.INTERVAL : BackgroundTask.UNTIL_WOKEN);
-        return ports;
     }
 
     private MemberTasks keepMembers(Shared shared) {

@@ -13,7 +13,6 @@ import io.fci.resource.CopyControl;
 import io.fci.resource.NodeProbePorts;
 import io.fci.resource.Surroundings;
 import io.fci.resource.systemd.UnitStates;
-import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.Peer;
@@ -92,10 +91,5 @@ record Neighbours(Hands hands, MemberMachines members, Remembered clients,
     @Override
     public boolean takeEarlyProbe(ResourceKind.Address address) {
         return earlyProbes.takeFree(address);
-    }
-
-    @Override
-    public Runnable openNodeProbePort(GroupClaim claim, String resource, int port) {
-        return probePorts.use(claim, resource, port);
     }
 }

@@ -30,12 +30,8 @@ import io.fci.transport.guard.HandsRefused.Reason;
 import io.fci.transport.guard.MainProcess;
 import io.fci.transport.guard.Peer;
 import io.fci.transport.guard.Remaining;
-import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -519,35 +515,47 @@ class AgentsTest {
     }
 
     @Test
-    void aProbePortAnswersWhileTheAddressIsHere() throws Exception {
-        int port = freePort();
-        var ip = agent(address("127.99.1.1", new Clients(true, OptionalInt.of(port))));
+    void aProbePortOpensAfterItsAddressAndFailsItWhenItIsLost() throws Exception {
+        var ip = agent(address("10.77.0.50", new Clients(true, OptionalInt.of(9_999))));
         ip.start();
+        assertThat(hands.done()).endsWith("probe port 9999 orders.7 ip");
         ip.check();
-        try (var probe = new Socket(InetAddress.ofLiteral("127.99.1.1"), port)) {
-            assertThat(probe.getInputStream().read()).isEqualTo(-1);
-        }
+        hands.probePortTaken(VIP, true);
+        assertThatThrownBy(ip::check).isInstanceOf(AgentFailed.class).hasMessageContaining("port 9999 of 10.77.0.50");
         ip.stop();
-        assertThatThrownBy(() -> new Socket(InetAddress.ofLiteral("127.99.1.1"), port).close())
-                .isInstanceOf(ConnectException.class);
-        ip.start();
-        ip.stop();
+        assertThatThrownBy(ip::start).isInstanceOf(AgentFailed.class).hasMessageContaining("port 9999 of 10.77.0.50");
     }
 
     @Test
-    void aProbePortThatSomebodyElseHasIsAFailureThatNamesIt() throws Exception {
-        try (var other = new ServerSocket(0, 1, InetAddress.ofLiteral("127.99.1.2"))) {
-            var ip = agent(address("127.99.1.2", new Clients(true, OptionalInt.of(other.getLocalPort()))));
-            assertThatThrownBy(ip::start).isInstanceOf(AgentFailed.class)
-                    .hasMessageContaining("port " + other.getLocalPort() + " of 127.99.1.2");
-            ip.stop();
-        }
-    }
+    void aProbePortThatIsTakenOnTheNodeIsAWarningAlsoOfTheNextDaemon() throws Exception {
+        var node = InetAddress.ofLiteral("10.77.0.11");
+        var ports = new NodeProbePorts(List.of(node));
+        var surroundings = new Surroundings() {
+            @Override
+            public List<Peer> lastClients(InetAddress address) {
+                return List.of();
+            }
 
-    private static int freePort() throws IOException {
-        try (var any = new ServerSocket(0, 1, InetAddress.ofLiteral("127.99.1.1"))) {
-            return any.getLocalPort();
-        }
+            @Override
+            public NodeProbePorts probePorts() {
+                return ports;
+            }
+        };
+        var daemon = new Agents(hands, new NodeName("n1"), surroundings, new PausableClock(clock), _ -> true);
+        var resource = address("10.77.0.50", new Clients(true, OptionalInt.of(9_999)));
+        hands.probePortTaken(node, true);
+        var first = daemon.agent(ORDERS, SPEC, resource, false, ending);
+        first.start();
+        assertThat(ports.warnings()).singleElement().asString().contains("port 9999 of 10.77.0.11");
+        first.leave();
+        assertThat(ports.warnings()).isEmpty();
+
+        var next = daemon.agent(ORDERS, SPEC, resource, false, ending);
+        next.resume(OptionalLong.empty());
+        next.check();
+        assertThat(ports.warnings()).hasSize(1);
+        next.stop();
+        assertThat(ports.warnings()).isEmpty();
     }
 
     private static ResourceSpec address(String ip, Clients clients) {

@@ -3,6 +3,8 @@ package io.fci.transport.guard;
 import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.GroupTerms;
 import io.fci.guard.protocol.GuardRoster;
+import io.fci.guard.protocol.HandsAnswer;
+import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.LeaseLossReason;
 import io.fci.guard.protocol.Profile;
 import io.fci.guard.protocol.Standing;
@@ -24,6 +26,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// A guard without a machine: it keeps the rules (current incarnation, valid lease, nothing for a released epoch, close
 /// only what is stopped) and remembers what was asked. The test plays the world: [#hold], [#lose], [#exit]; and makes
@@ -39,6 +43,7 @@ public final class FakeHands implements Hands {
     private final Map<String, Long> open = new TreeMap<>();
     private final Map<String, Long> released = new TreeMap<>();
     private final Set<InetAddress> elsewhere = new HashSet<>();
+    private final Set<InetAddress> takenProbePorts = new HashSet<>();
     private final List<String> done = new ArrayList<>();
     private final Set<MainProcess> undone = new HashSet<>();
     private final Set<String> shortLived = new HashSet<>();
@@ -656,6 +661,32 @@ public final class FakeHands implements Hands {
         checkOpen(claim);
         took("routes", claim, resource);
         return true;
+    }
+
+    /// Another program has the probe port on this address, or has given it up.
+    public synchronized void probePortTaken(InetAddress address, boolean taken) {
+        takenProbePorts.remove(address);
+        if (taken) {
+            takenProbePorts.add(address);
+        }
+    }
+
+    @Override
+    public synchronized <A extends HandsAnswer> A call(Supplier<HandsRequest> request, Class<A> answer, Duration limit)
+            throws HandsRefused {
+        if (!(request.get() instanceof HandsRequest.OpenProbePort open)) {
+            return Hands.super.call(request, answer, limit);
+        }
+        var claim = GroupClaim.of(open.claim());
+        checkOpen(claim);
+        var taken = Stream.concat(Stream.of(open.address()), open.nodeAddresses().stream())
+                .filter(takenProbePorts::contains).findFirst()
+                .map(address -> "port " + open.port() + " of " + address.getHostAddress() + " is in use");
+        if (takenProbePorts.contains(open.address())) {
+            throw refused(Reason.SYSTEM, taken.orElseThrow());
+        }
+        took("probe port " + open.port(), claim, open.resource());
+        return answer.cast(new HandsAnswer.Said(taken.isEmpty(), taken.orElse("")));
     }
 
     @Override
