@@ -113,7 +113,8 @@ final class Successions {
         return before.group(name).filter(was -> was.replication().copy(owner.node()).isInSync())
                 .flatMap(was -> own.flatMap(report -> report.details().end()).or(was.replication().term()::end))
                 .filter(end -> group.replication().copies().keySet().stream()
-                        .filter(node -> !node.equals(owner.node()) && Placement.eligible(after, name, group.spec(), node))
+                        .filter(node -> !node.equals(owner.node())
+                                && Placement.eligible(after, name, group.spec(), node))
                         .flatMap(node -> CopyStates.report(after, group, node).flatMap(CopyReport::offer).stream())
                         .noneMatch(end::isReachedBy))
                 .isPresent();

@@ -128,7 +128,9 @@ record PlausibleCopies(Random random, State state) {
                         Optional.of(new FinalPosition(new CopyPosition(group.replication().term().number(), 2),
                                 pick(List.of(FinalPosition.Persistence.values()))))
                                 .filter(_ -> CopyStates.keepsLastWrites(state, group) && random.nextBoolean()),
-                        Feature.VOLUME_PROBES.isIn(state) ? pick(List.of(CopyReport.Volume.values())) : CopyReport.Volume.WORKS));
+                        Feature.VOLUME_PROBES.isIn(state)
+                                ? pick(List.of(CopyReport.Volume.values()))
+                                : CopyReport.Volume.WORKS));
     }
 
     private <T> T pick(List<T> values) {

@@ -80,7 +80,10 @@ final class SuspensionScript {
         return "  " + terms.obstacle()
                 .map(obstacle -> "stops at expiry: " + obstacle.kind()
                         + obstacle.resource().map(name -> " " + name).orElse(""))
-                .orElse(terms.unlimited() ? "suspended without a limit" : "suspended for up to " + terms.limitMillis() + " ms") + (terms.fenced() ? "; fenced" : "")
+                .orElse(terms.unlimited()
+                        ? "suspended without a limit"
+                        : "suspended for up to " + terms.limitMillis() + " ms")
+                + (terms.fenced() ? "; fenced" : "")
                 + group.epochState().obstacle().map(reason -> "; its owner reports " + reason).orElse("")
                 + "; longest limit " + SuspensionTerms.longestLimitMillis(state) + " ms\n";
     }

@@ -170,7 +170,8 @@ final class DaemonLine implements Daemon {
                 Optional.empty();
             case ToDaemon.TimeoutExtended m ->
                 Optional.of(new Kind(m.getClass(), List.of(m.group(), m.epoch(), m.resource())));
-            case ToDaemon.Health _,ToDaemon.Plane _,ToDaemon.Parked _ -> Optional.of(new Kind(message.getClass(), List.of()));
+            case ToDaemon.Health _,ToDaemon.Plane _,ToDaemon.Parked _ ->
+                Optional.of(new Kind(message.getClass(), List.of()));
             case ToDaemon.Welcome _,ToDaemon.LeaseHeld _,ToDaemon.Counts _,ToDaemon.LeaseLost _,ToDaemon.TornDown _,ToDaemon.Exited _,ToDaemon.HandedOver _,ToDaemon.AddressLost _,ToDaemon.Reply _,ToDaemon.Alive _,ToDaemon.Superseded _,ToDaemon.Reach _,ToDaemon.ShutDown _ ->
                 Optional.empty();
         };

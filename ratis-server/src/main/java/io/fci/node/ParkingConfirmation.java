@@ -27,7 +27,8 @@ public final class ParkingConfirmation {
     private OptionalLong lastRequest = OptionalLong.empty();
     private long firstRequest;
 
-    public ParkingConfirmation(NodeName self, Journal journal, ColdStart members, Consumer<ToGuard> guard, Clock clock) {
+    public ParkingConfirmation(NodeName self, Journal journal, ColdStart members, Consumer<ToGuard> guard,
+            Clock clock) {
         this.self = self;
         this.journal = journal;
         this.members = members;

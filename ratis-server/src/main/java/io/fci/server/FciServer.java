@@ -283,7 +283,8 @@ public final class FciServer implements AutoCloseable {
         var departure = keep(new Departure(config.node(), journal, shared.guard(), groups.monitor(), timers));
         journal.onDiskStall(new LivenessWiring(config.node(), news, shared.guard(), journal, life, losses, clock));
         news.on(ToDaemon.Parked.class,
-                new ParkingConfirmation(config.node(), journal, journal.coldStart(), shared.guard()::tell, clock)::requested);
+                new ParkingConfirmation(config.node(), journal, journal.coldStart(), shared.guard()::tell,
+                        clock)::requested);
         leading.tell(losses::leading);
         if (!config.witness()) {
             observeHost(shared, life, network.others(), groups.monitor());

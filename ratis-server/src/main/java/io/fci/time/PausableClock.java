@@ -8,8 +8,8 @@ import java.time.Duration;
 /// wait for that report: it runs only until one lease after the guard's last message. Without a connected guard it runs
 /// like the underlying clock. Thread-safe.
 public final class PausableClock implements Clock {
-    /// For a guard that is only silent. A reported suspension has no bound, because a copy stays frozen for any time and
-    /// a timeout would kill it at the thaw. It ends at the latest with the guard or the connection.
+    /// For a guard that is only silent. A reported suspension has no bound, because a copy stays frozen for any time
+    /// and a timeout would kill it at the thaw. It ends at the latest with the guard or the connection.
     static final Duration MAX_PAUSE = Duration.ofMinutes(11);
 
     /// How often a waiting thread needs to look at a clock that stands still.

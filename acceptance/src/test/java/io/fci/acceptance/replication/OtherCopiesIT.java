@@ -158,7 +158,8 @@ class OtherCopiesIT {
         long epoch = awaitComplete("memory").epoch();
         assertThat(redis(address, "set", "key", "kept")).isEqualTo("OK");
         Stall.network(lab.plan, lab.plan.nodes(), Duration.ofSeconds(36)).run();
-        GroupCopies.await(lab, "memory", "it has a new primary", copies -> copies.isComplete() && copies.epoch() > epoch);
+        GroupCopies.await(lab, "memory", "it has a new primary",
+                copies -> copies.isComplete() && copies.epoch() > epoch);
         assertThat(redis(address, "get", "key")).isEqualTo("kept");
         lab.fci("delete", "memory", "--force").orFail();
     }
@@ -181,7 +182,8 @@ class OtherCopiesIT {
         assertThat(awaitComplete("saved").owner()).isEqualTo("n1");
         assertThat(redis(address, "getset", "key", "streamed")).isEqualTo("last");
         lab.shutDown("n1");
-        GroupCopies.await(lab, "saved", "a standby serves", copies -> copies.isOnline() && !copies.owner().equals("n1"));
+        GroupCopies.await(lab, "saved", "a standby serves",
+                copies -> copies.isOnline() && !copies.owner().equals("n1"));
         assertThat(redis(address, "get", "key")).isEqualTo("streamed");
         lab.start("n1");
         awaitComplete("saved");

@@ -164,7 +164,8 @@ final class PostgresLab implements AutoCloseable {
     /// The mount point of the node's data, as the test sees it.
     Path volume(String node) {
         try {
-            return Path.of("/proc/" + Files.readString(lab.nodeFile(node).resolveSibling("init.pid")).strip() + "/root" + HOME);
+            return Path.of("/proc/" + Files.readString(lab.nodeFile(node).resolveSibling("init.pid")).strip() + "/root"
+                    + HOME);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

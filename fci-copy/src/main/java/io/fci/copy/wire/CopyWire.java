@@ -128,7 +128,9 @@ public final class CopyWire {
                         in.text("trouble"),
                         new CopyReport.Details((int) in.number("port"), in.number("backlog"), in.flag("waiting"),
                                 in.text("configuration"), in.text("note"), in.flag("catching_up"), end(in),
-                                in.has("volume") ? CopyReport.Volume.valueOf(in.text("volume")) : CopyReport.Volume.WORKS),
+                                in.has("volume")
+                                        ? CopyReport.Volume.valueOf(in.text("volume"))
+                                        : CopyReport.Volume.WORKS),
                         in.has("epoch") ? Optional.of(primary(in)) : Optional.empty()));
     }
 

@@ -195,7 +195,8 @@ class RedisDriverTest {
         n1.stop();
         long offset = n1.start().seal().offer().orElseThrow().position().offset();
         assertThat(group.keys(n1).contains("last")).isEqualTo(expected != Persistence.NONE);
-        assertThat(expected != Persistence.AT_STOP || offset == end.position().offset()).as("offset " + offset).isTrue();
+        assertThat(expected != Persistence.AT_STOP || offset == end.position().offset()).as("offset " + offset)
+                .isTrue();
     }
 
     @Test

@@ -20,8 +20,8 @@ import java.util.List;
 /// Copies of a Redis database. A test's data is the names of its keys.
 final class RedisGroup extends CopyGroup {
     enum Persistence {
-        SNAPSHOTS("appendonly no"), APPEND_ONLY("appendonly yes"), DISKLESS_LOAD("repl-diskless-load swapdb"),
-        NONE("save \"\"");
+        SNAPSHOTS("appendonly no"), APPEND_ONLY("appendonly yes"), DISKLESS_LOAD("repl-diskless-load swapdb"), NONE(
+                "save \"\"");
 
         private final String setting;
 

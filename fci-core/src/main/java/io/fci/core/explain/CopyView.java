@@ -85,20 +85,20 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
         };
     }
 
-    /// Why a loss of the quorum kills the copy; empty if it stays frozen. Below the level, only a loss of data is shown.
+    /// Why a loss of the quorum kills the copy; empty if it stays frozen.
     private static Optional<String> killAtExpiry(State state, Group group, Group child) {
-        if (group.spec().role().isEmpty() || SuspensionTerms.of(state, child).unlimited()
-                && child.epochState().obstacle().filter(StopReason.WATCHDOG::equals).isEmpty()) {
+        if (group.spec().role().isEmpty()) {
             return Optional.empty();
         }
-        if (child.epochState().obstacle().filter(StopReason.WATCHDOG::equals).isPresent()) {
+        if (child.epochState().obstacle().equals(Optional.of(StopReason.WATCHDOG))) {
             return Optional.of("its node has a watchdog, so any loss of the quorum kills it");
         }
-        var when = "a loss of the quorum kills it after " + Times.period(SuspensionTerms.of(state, child).limitMillis());
+        var terms = SuspensionTerms.of(state, child);
+        var when = "a loss of the quorum kills it after " + Times.period(terms.limitMillis());
         return group.spec().suspendLimitMillis().isPresent()
                 ? Optional.of("by its group's suspend_limit, " + when)
                 : Optional.of("until the upgrade is finished, " + when)
-                        .filter(_ -> CopyStates.policy(group).asynchronous());
+                        .filter(_ -> !terms.unlimited() && CopyStates.policy(group).asynchronous());
     }
 
     /// The set keeps a member whose data is gone, or being replaced, while it cannot do without it.

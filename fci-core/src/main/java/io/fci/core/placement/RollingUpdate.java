@@ -77,17 +77,18 @@ public final class RollingUpdate {
                 && !CopyStates.isIn(state, parent, ChildGroups.nodeOf(child), CopyReport.Phase.STANDBY);
         return GroupStates.of(state, child) != GroupState.ONLINE || catchingUp || restarting
                 || CopyStates.isCatchingUp(state, parent, ChildGroups.nodeOf(child))
-                ? NEVER
-                : child.resources().values().stream().mapToLong(ResourceState::since).max().orElse(0) + STABLE_MILLIS;
+                        ? NEVER
+                        : child.resources().values().stream().mapToLong(ResourceState::since).max().orElse(0)
+                                + STABLE_MILLIS;
     }
 
     private static Optional<Step> step(State state, Group parent, Group child, long due) {
         var dependants = LocalRequirements.dependants(state, child);
         return dependants.stream().allMatch(RollingUpdate::stays)
                 && !Switchover.needsCopy(state, parent, state.nodes().get(ChildGroups.nodeOf(child)))
-                ? Optional.of(new Step(Math.max(due, retryAt(state, parent, child)), child,
-                        dependants.stream().filter(group -> target(state, group).isPresent()).findFirst()))
-                : Optional.empty();
+                        ? Optional.of(new Step(Math.max(due, retryAt(state, parent, child)), child,
+                                dependants.stream().filter(group -> target(state, group).isPresent()).findFirst()))
+                        : Optional.empty();
     }
 
     /// A primary returns if no standby has its last writes.

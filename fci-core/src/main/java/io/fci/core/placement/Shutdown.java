@@ -63,7 +63,8 @@ public final class Shutdown {
         if (stopped.isEmpty()) {
             return Next.STOP;
         }
-        return (isReleasing(state, self) || isDemoting(state, self)) && stopped.getAsLong() < UNDECIDED_MILLIS || isNeeded(state, self)
+        boolean unreported = isReleasing(state, self) || isDemoting(state, self);
+        return unreported && stopped.getAsLong() < UNDECIDED_MILLIS || isNeeded(state, self)
                 ? Next.WAIT
                 : Next.END;
     }

@@ -72,7 +72,9 @@ public final class Switchover {
                     MessageCode.MAY_LACK_LAST_WRITES.of(former), ""));
         }
         // A restarted copy may have forgotten its term.
-        var lacks = offer.get().position().term() == 0 ? MessageCode.MAY_LACK_LAST_WRITES : MessageCode.LACKS_LAST_WRITES;
+        var lacks = offer.get().position().term() == 0
+                ? MessageCode.MAY_LACK_LAST_WRITES
+                : MessageCode.LACKS_LAST_WRITES;
         return Optional.of(new Finding(Rule.NO_COMPLETE_COPY, lacks.of(former), ""))
                 .filter(_ -> !end.get().isReachedBy(offer.get()));
     }

@@ -52,7 +52,8 @@ public final class UnattendedGroups {
                 .filter(parent -> parent.desired() == Group.Desired.ONLINE
                         && CopyStates.undemoted(state, parent).equals(Optional.of(node))
                         && CopyEligibility.starting(state, parent).stream()
-                                .anyMatch(other -> !other.equals(node) && CopyStates.isCurrentStandby(state, parent, other)))
+                                .anyMatch(other -> !other.equals(node)
+                                        && CopyStates.isCurrentStandby(state, parent, other)))
                 .isPresent();
     }
 

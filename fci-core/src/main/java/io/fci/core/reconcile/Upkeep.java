@@ -302,11 +302,13 @@ public final class Upkeep {
         return ending && !awaitsDemotion(state, group) ? orders.withoutRuns() : orders;
     }
 
-    /// In a shutdown, an asynchronous copy stops after its primary role, because only a demotion gives its final position.
+    /// In a shutdown, an asynchronous copy stops after its role, because only a demotion gives its final position.
     private boolean awaitsDemotion(State state, GroupName group) {
-        return !demotionsAreLate && group.isChild() && !picture.of(group).isEmpty() && !picture.of(group.root()).isEmpty()
+        return !demotionsAreLate && group.isChild() && !picture.of(group).isEmpty()
+                && !picture.of(group.root()).isEmpty()
                 && Feature.LOSSLESS_SWITCHOVERS.isIn(state) && state.group(group.root())
-                        .flatMap(parent -> parent.spec().replicated()).filter(data -> data.policy().asynchronous()).isPresent();
+                        .flatMap(parent -> parent.spec().replicated()).filter(data -> data.policy().asynchronous())
+                        .isPresent();
     }
 
     private void act(State state, GroupName group, long incarnation, long now) {

@@ -109,7 +109,8 @@ public final class CopySupervisor {
             return Optional.empty();
         }
         var known = CopyStates.report(state, group, self);
-        var next = report(state, group, child.get().owner().orElseThrow().epoch(), resource.get().attempt(), known, now);
+        var next = report(state, group, child.get().owner().orElseThrow().epoch(), resource.get().attempt(), known,
+                now);
         return known.equals(Optional.of(next))
                 ? Optional.empty()
                 : Optional.of(new Command.ReportCopy(group.name(), self, next,
@@ -164,7 +165,8 @@ public final class CopySupervisor {
         }
         if (heardAt - healthyAt >= FAILURE_MILLIS) {
             return Optional.of(stalled
-                    ? "its data volume has not responded for " + Times.period(FAILURE_MILLIS) + ", while those of other copies work"
+                    ? "its data volume has not responded for " + Times.period(FAILURE_MILLIS)
+                            + ", while those of other copies work"
                     : status.orElseThrow().trouble() + ", for " + Times.period(FAILURE_MILLIS));
         }
         long timeout = group.spec().role().orElseThrow().policy().startTimeoutMillis();
@@ -180,7 +182,8 @@ public final class CopySupervisor {
         }
         var others = followers(state, group).stream().filter(node -> state.nodes().get(node).reports()).toList();
         return others.size() >= CopyStates.minCopies(state, group) && others.stream().anyMatch(
-                node -> CopyStates.isCurrentStandby(state, group, node) && !CopyStates.isCatchingUp(state, group, node));
+                node -> CopyStates.isCurrentStandby(state, group, node)
+                        && !CopyStates.isCatchingUp(state, group, node));
     }
 
     private List<NodeName> followers(State state, Group group) {
@@ -231,11 +234,12 @@ public final class CopySupervisor {
     /// A rebuild has a note only while its attempts fail, perhaps because it cannot reach this primary. One that makes
     /// progress does not count, since a failover would restart it.
     private static boolean mayFollowAnother(State state, Group group, NodeName node) {
-        return CopyStates.report(state, group, node).filter(report -> report.details().volume() == CopyReport.Volume.WORKS)
+        return CopyStates.report(state, group, node)
+                .filter(report -> report.details().volume() == CopyReport.Volume.WORKS)
                 .filter(report -> switch (report.phase()) {
-            case STANDBY -> true;
-            case REWINDING, CLONING -> !report.details().note().isEmpty();
-            case EMPTY, STARTING, PRIMARY, STOPPED -> false;
-        }).isPresent();
+                    case STANDBY -> true;
+                    case REWINDING, CLONING -> !report.details().note().isEmpty();
+                    case EMPTY, STARTING, PRIMARY, STOPPED -> false;
+                }).isPresent();
     }
 }

@@ -42,7 +42,8 @@ public final class ObedientCopies {
         var offer = Optional.of(new CopyReport.Offer(CopyPosition.UNKNOWN, 0)).filter(_ -> group.owner().isEmpty());
         var next = new CopyReport(child.owner().orElseThrow().epoch(),
                 child.resources().get(child.resources().firstKey()).attempt(),
-                owns ? "simulated" : "simulated after term " + group.replication().term().number(), phase, dataId, offer, CopyReport.Details.NONE);
+                owns ? "simulated" : "simulated after term " + group.replication().term().number(), phase, dataId,
+                offer, CopyReport.Details.NONE);
         return last.equals(Optional.of(next))
                 ? Optional.empty()
                 : Optional.of(new Command.ReportCopy(group.name(), node, next, Replication.Secret.NONE));

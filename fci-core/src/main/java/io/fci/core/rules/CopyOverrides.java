@@ -41,7 +41,8 @@ final class CopyOverrides {
         // A copy that never reports its position must not keep the operator from choosing another one.
         boolean awaitsLastWrites = Switchover.required(state, group).isPresent();
         if (!(group.ownership() instanceof Ownership.Unowned) || group.desired() == Group.Desired.OFFLINE
-                || !group.replication().isAdopted() || (CopyEligibility.anyComplete(state, group) && !awaitsLastWrites)) {
+                || !group.replication().isAdopted()
+                || (CopyEligibility.anyComplete(state, group) && !awaitsLastWrites)) {
             throw Refused.because(OPERATION_IN_PROGRESS,
                     "group '" + group.name() + "' is not waiting for a complete copy,"
                             + " so no data needs to be given up; see 'fci explain " + group.name() + "'",

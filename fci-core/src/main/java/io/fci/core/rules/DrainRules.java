@@ -208,7 +208,8 @@ public final class DrainRules {
                 } else if (SwitchoverRules.hasReturned(turn.state(), group, drain)
                         && !Shutdown.isMarked(turn.state(), node)) {
                     stays.add(MessageCode.NO_STANDBY_CAUGHT_UP.of(group.name()));
-                } else if (target.isEmpty() && (!drain.force() || SwitchoverRules.awaitsStandby(turn.state(), group, node))) {
+                } else if (target.isEmpty()
+                        && (!drain.force() || SwitchoverRules.awaitsStandby(turn.state(), group, node))) {
                     stays.add(MessageCode.NO_DRAIN_TARGET.of(group.name(), Verdicts.obstacles(turn.state(),
                             group.name(), group.spec(), List.of(node.name()))));
                 } else {

@@ -66,7 +66,8 @@ public record SuspensionTerms(long limitMillis, boolean fenced, Optional<Obstacl
 
     /// The longest limit of the cluster or any group, without scanning the groups. 0: nothing is ever suspended.
     public static long longestLimitMillis(State state) {
-        long limit = Math.max(state.settings().millis(ClusterSetting.SUSPEND_LIMIT), state.groups().longestSuspendLimit());
+        long limit = Math.max(state.settings().millis(ClusterSetting.SUSPEND_LIMIT),
+                state.groups().longestSuspendLimit());
         return limit < COPY_MILLIS && Feature.UNLIMITED_COPIES.isIn(state)
                 && state.groups().parents().anyMatch(SuspensionTerms::hasUnlimitedCopies) ? COPY_MILLIS : limit;
     }

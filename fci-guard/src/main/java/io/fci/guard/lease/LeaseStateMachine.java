@@ -18,7 +18,7 @@ import java.util.function.LongConsumer;
 /// |---|---|
 /// | to HELD | launcher's deadline, executor's deadline, gate, watchdog |
 /// | to SUSPENDED | hold requests, freeze; at the deadline: kill what cannot be suspended, close the gate, remove addresses |
-/// | back to HELD | launcher's deadline, executor's deadline; unless [parked][Parking], restore; then gate, thaw, release requests |
+/// | back to HELD | both deadlines; unless [parked][Parking], restore; then gate, thaw, release requests |
 /// | to ENDED | withdraw the permission, starve the watchdog, kill, close the gate, tear down |
 final class LeaseStateMachine {
     /// A launcher that has not thawed its freezer after this long under a valid lease hangs.

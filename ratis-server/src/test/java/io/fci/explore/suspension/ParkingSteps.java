@@ -16,7 +16,8 @@ record ParkingSteps(SuspensionScope scope) {
         var holder = w.lease().holder();
         if (holder.state() == LeaseState.SUSPENDED && w.is(Fact.GUARD_FROZE) && !w.is(Fact.GUARD_THAWS)) {
             // The limit is longer than any acknowledgement or confirmation stays valid.
-            if (holder.deadline().getAsLong() < NOW && w.lease().voters().stream().allMatch(it -> it.reply().isEmpty())) {
+            if (holder.deadline().getAsLong() < NOW
+                    && w.lease().voters().stream().allMatch(it -> it.reply().isEmpty())) {
                 out.accept("the roster's limit passes, and the role ends",
                         w.set(Fact.PAST_LIMIT).set(Fact.ROLE_ENDED).set(Fact.PARKED, scope.has(SuspensionRule.B2_PARK))
                                 .set(Fact.CONFIRMED,

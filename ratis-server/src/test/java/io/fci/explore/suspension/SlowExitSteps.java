@@ -7,8 +7,8 @@ import io.fci.explore.suspension.SuspensionWorld.Fact;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/// Rules A1 to A6: a killed group takes any time to exit, a system call may outlast the freeze and the kill, and a start
-/// may outlast the kill.
+/// Rules A1 to A6: a killed group takes any time to exit, a system call may outlast the freeze and the kill, and a
+/// start may outlast the kill.
 record SlowExitSteps(SuspensionScope scope) {
     Optional<String> violation(SuspensionWorld w, boolean successor) {
         if (successor && w.is(Fact.IN_SYSTEM_CALL) && !scope.is(Option.FENCED)) {
@@ -30,7 +30,8 @@ record SlowExitSteps(SuspensionScope scope) {
         if (w.is(Fact.EXITING) && !scope.has(SuspensionRule.A3_QUIET_IS_ENOUGH)) {
             return false;
         }
-        return !w.is(Fact.IN_SYSTEM_CALL) || w.is(Fact.EXITING) && !scope.has(SuspensionRule.A2_A_PENDING_KILL_IS_NOT_QUIET);
+        return !w.is(Fact.IN_SYSTEM_CALL)
+                || w.is(Fact.EXITING) && !scope.has(SuspensionRule.A2_A_PENDING_KILL_IS_NOT_QUIET);
     }
 
     SuspensionWorld killed(SuspensionWorld before, SuspensionWorld after, boolean byGuard) {

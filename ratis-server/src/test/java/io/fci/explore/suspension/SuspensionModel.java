@@ -128,7 +128,8 @@ final class SuspensionModel {
         if (isBusy(w) || !holder.renewing()) {
             return;
         }
-        if (w.is(Fact.GUARD_FROZE) && w.is(Fact.ALIVE) && !w.is(Fact.PARKED) && holder.valid(holder.incarnation(), NOW)) {
+        if (w.is(Fact.GUARD_FROZE) && w.is(Fact.ALIVE) && !w.is(Fact.PARKED)
+                && holder.valid(holder.incarnation(), NOW)) {
             out.accept("the guard finds its lease valid and decides to thaw", w.set(Fact.GUARD_THAWS));
         }
         if (holder.deadline().getAsLong() <= NOW) {
@@ -237,7 +238,7 @@ final class SuspensionModel {
         if (w.is(Fact.LAUNCHER_THAWS)) {
             out.accept("the launcher thaws", thaw(w.unset(Fact.LAUNCHER_THAWS), Fact.LAUNCHER_FROZE));
         } else if (w.is(Fact.LAUNCHER_KILLS)) {
-            out.accept("the launcher kills", 
+            out.accept("the launcher kills",
                     slowExit.killed(w, w.unset(Fact.LAUNCHER_KILLS).unset(Fact.ALIVE).set(Fact.WAS_KILLED), false));
         } else if (!w.is(Fact.LAUNCHER_FROZE)) {
             // Its clock is slewed, so it may act a tick early.
