@@ -360,12 +360,12 @@ public final class Guard {
                 StderrLog.error("Teardown timed out, leaving the groups to the launcher", "timeout_s", 7);
             }
             keeper.stop();
+            executor.flushOutput();
             // Otherwise it stays, closed, before whatever is left.
             if (clean) {
                 gate.remove();
                 watchdog.disarm();
             }
-            executor.flushOutput();
         } catch (IOException e) {
             StderrLog.error("Shutdown failed", "error", e.getMessage());
         } catch (InterruptedException e) {

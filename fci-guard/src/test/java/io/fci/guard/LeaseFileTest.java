@@ -20,21 +20,24 @@ import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// What a service reads of its lease, as an ordinary user's process under a real guard, and as somebody who has the file
 /// open and is never ended.
 class LeaseFileTest extends ThreeGuardsFixture {
     private static final Profile PROFILE = GuardNode.times("lan");
 
-    /// Prints the boot-time clock and yes or no whenever that changes.
+    /// Appends the boot-time clock and yes or no to a file whenever that changes. A frozen guard writes no output.
     private static final String READER = """
-            import mmap, os, struct, time
+            import mmap, os, struct, sys, time
+            sys.stdout = open(sys.argv[1], 'a')
             with open(os.environ['FCI_LEASE_FILE'], 'rb') as f:
                 lease = mmap.mmap(f.fileno(), 24, prot=mmap.PROT_READ)
             assert struct.unpack_from('q', lease, 0)[0] == int(os.environ['FCI_EPOCH'])
@@ -48,6 +51,8 @@ class LeaseFileTest extends ThreeGuardsFixture {
                 time.sleep(0.001)
             """;
 
+    private Path answers;
+
     LeaseFileTest() {
         super(PROFILE);
     }
@@ -58,8 +63,11 @@ class LeaseFileTest extends ThreeGuardsFixture {
     }
 
     @Test
-    void anOrdinaryUsersProcessMayActUntilTheLeaseOfItsFrozenNodeEndsAndNoLonger() throws Exception {
-        long pid = spawn("/usr/bin/python3", "-c", READER);
+    void anOrdinaryUsersProcessMayActUntilTheLeaseOfItsFrozenNodeEndsAndNoLonger(@TempDir Path directory)
+            throws Exception {
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
+        answers = directory.resolve("answers");
+        long pid = spawn("/usr/bin/python3", "-c", READER, answers.toString());
         Deadline.until("it may act", 10_000, () -> said().stream().anyMatch(line -> line.endsWith("yes 65534")));
         assertThat(left().nanos()).isPositive().isLessThanOrEqualTo(PROFILE.leaseNanos());
         long guard = guards.guard("a").guardPid();
@@ -182,7 +190,7 @@ class LeaseFileTest extends ThreeGuardsFixture {
 
     private List<String> said() {
         try {
-            return guards.guard("a").output("orders", "reader").lines().toList();
+            return Files.readAllLines(answers);
         } catch (IOException e) {
             return List.of();
         }

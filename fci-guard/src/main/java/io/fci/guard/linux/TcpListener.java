@@ -18,6 +18,8 @@ public final class TcpListener implements AutoCloseable {
     private static final int SOL_IP = 0;
     private static final int IP_FREEBIND = 15;
     private static final int SHUT_RDWR = 2;
+    private static final int EBADF = 9;
+    private static final int ENOTSOCK = 88;
     private static final int ECONNABORTED = 103;
     /// Together these bound the kernel memory of the connections that wait.
     private static final int BACKLOG = 256;
@@ -63,7 +65,7 @@ public final class TcpListener implements AutoCloseable {
 
     /// Does not block.
     ///
-    /// @return false if no connection was waiting, or the listener is closed
+    /// @return false if no connection could be accepted now, or the listener is closed
     public synchronized boolean acceptAndClose() throws SystemCallException {
         if (socket.closed()) {
             return false;
@@ -74,9 +76,10 @@ public final class TcpListener implements AutoCloseable {
             return true;
         }
         return switch (Libc.errno()) {
-            case SystemCallException.EAGAIN -> false;
             case SystemCallException.EINTR, ECONNABORTED -> true;
-            default -> throw Libc.failed("accept");
+            case EBADF, SystemCallException.EINVAL, ENOTSOCK -> throw Libc.failed("accept");
+            // A lack of descriptors or memory passes, and the kernel keeps completing handshakes meanwhile.
+            default -> false;
         };
     }
 

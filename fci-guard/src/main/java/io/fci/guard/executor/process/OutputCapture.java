@@ -13,14 +13,18 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /// Carries the output of processes from their pipes to [OutputFiles], so that no process waits for the disk. One thread
@@ -50,10 +54,14 @@ public final class OutputCapture {
     private static final long WARNING_INTERVAL_NANOS = 60_000_000_000L;
     private static final int IDLE_MILLIS = 60_000;
     private static final int MAX_DRAINS = 4_096;
+    private static final long STUCK_MILLIS = 500;
+    private static final int MAX_STUCK_READERS = 16;
     private static final long WAKEUP = 0;
     private static final long NOT_WRITING = Long.MAX_VALUE;
 
     private record Input(OutputSource source, OutputPipe pipe) {}
+
+    private record Read(long count, long number) {}
 
     private record Drain(OutputSource source, Runnable then) {}
 
@@ -71,11 +79,10 @@ public final class OutputCapture {
     private final Wakeup wakeup = new Wakeup();
     private volatile long writingSinceNanos = NOT_WRITING;
 
-    // Of the reader thread.
-    private final ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
-    private int bytesSincePause;
-    private int readsSincePause;
-    private long readingSinceNanos;
+    private final AtomicInteger stuckReaders = new AtomicInteger();
+    private volatile Reader reader = new Reader();
+    /// What the last check found the reader doing.
+    private Optional<Read> lastRead = Optional.empty();
 
     /// @param timeout how long [#afterWritten] waits for the disk
     public OutputCapture(OutputFiles files, Duration timeout, Chores chores, Log log) throws SystemCallException {
@@ -86,7 +93,8 @@ public final class OutputCapture {
         news.add(wakeup.descriptor(), WAKEUP);
         // Links the system calls now, and not during the first takeover.
         open(new OutputSource("", "")).close();
-        Thread.ofPlatform().daemon().name("output reader").start(this::readPipes);
+        reader.start();
+        chores.every(STUCK_MILLIS, "output reader", this::replaceStuckReader);
         Thread.ofPlatform().daemon().name("output writer").start(this::writeFiles);
     }
 
@@ -161,76 +169,140 @@ public final class OutputCapture {
         }
     }
 
-    private void readPipes() {
-        while (true) {
+    /// Even a non-blocking read waits for the pipe's lock, which a process holds while it splices from a volume that
+    /// hangs. That pipe is left to its reader, and a new one serves the others.
+    private void replaceStuckReader() {
+        var read = reader.current.get();
+        boolean stuck = read.isPresent() && read.equals(lastRead) && stuckReaders.get() < MAX_STUCK_READERS;
+        lastRead = read;
+        if (stuck && reader.abandon(read)) {
+            lastRead = Optional.empty();
+            reader = new Reader();
+            reader.start();
+        }
+    }
+
+    private final class Reader {
+        /// Present during the system call. Whichever thread takes it back decides whether this reader continues.
+        final AtomicReference<Optional<Read>> current = new AtomicReference<>(Optional.empty());
+        private final ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
+        private boolean abandoned;
+        private long reads;
+        private int bytesSincePause;
+        private int readsSincePause;
+        private long readingSinceNanos;
+
+        void start() {
+            Thread.ofPlatform().daemon().name("output reader").start(this::run);
+        }
+
+        /// Hides the pipe from the next reader, until this one has returned from it.
+        synchronized boolean abandon(Optional<Read> read) {
+            if (!current.compareAndSet(read, Optional.empty())) {
+                return false;
+            }
+            stuckReaders.incrementAndGet();
             try {
-                var ready = news.await(IDLE_MILLIS);
-                readingSinceNanos = BootClock.now();
-                for (long number : ready) {
-                    if (number == WAKEUP) {
-                        wakeup.reset();
-                    } else {
-                        read(number);
-                    }
+                news.remove(inputs.remove(read.orElseThrow().number()).pipe().reading());
+            } catch (SystemCallException e) {
+                warn("Cannot set a blocked pipe aside", e);
+            }
+            return true;
+        }
+
+        private void run() {
+            while (!abandoned) {
+                try {
+                    round();
+                } catch (SystemCallException | RuntimeException e) {
+                    // An uncaught exception would end the guard, and all groups with it.
+                    warn("Cannot read the output of resources", e);
+                    LockSupport.parkNanos(RETRY_NANOS);
                 }
-                for (var drain = drains.poll(); drain != null; drain = drains.poll()) {
-                    drain(drain.source());
-                    drain.then().run();
+            }
+            stuckReaders.decrementAndGet();
+        }
+
+        private void round() throws SystemCallException {
+            // First, because an abandoned reader may have taken the wake-up.
+            while (!abandoned && !drains.isEmpty()) {
+                var drain = drains.remove();
+                drain(drain.source());
+                drain.then().run();
+            }
+            if (bytesSincePause > 0) {
+                pause();
+            }
+            var ready = abandoned ? List.<Long>of() : news.await(IDLE_MILLIS);
+            readingSinceNanos = BootClock.now();
+            for (long number : ready) {
+                if (number != WAKEUP) {
+                    read(number);
+                } else if (!abandoned) {
+                    wakeup.reset();
                 }
-                if (bytesSincePause > 0) {
-                    pause();
-                }
-            } catch (SystemCallException | RuntimeException e) {
-                // An uncaught exception would end the guard, and all groups with it.
-                warn("Cannot read the output of resources", e);
-                LockSupport.parkNanos(RETRY_NANOS);
             }
         }
-    }
 
-    private void drain(OutputSource source) {
-        inputs.forEach((number, input) -> {
-            boolean more = input.source().equals(source);
-            for (int i = 0; more && i < MAX_CHUNKS_PER_PIPE; i++) {
-                more = read(number);
-            }
-        });
-    }
-
-    /// @return whether more may be waiting
-    private boolean read(long number) {
-        var input = inputs.get(number);
-        if (input == null) {
-            return false;
+        private void drain(OutputSource source) {
+            inputs.forEach((number, input) -> {
+                boolean more = input.source().equals(source);
+                for (int i = 0; more && i < MAX_CHUNKS_PER_PIPE; i++) {
+                    more = read(number);
+                }
+            });
         }
-        int count = 0;
-        try {
-            if (input.pipe().read(chunk)) {
+
+        /// @return whether more may be waiting
+        private boolean read(long number) {
+            var input = inputs.get(number);
+            if (input == null || abandoned) {
+                return false;
+            }
+            int count = 0;
+            try {
+                boolean open = readChunk(number, input);
                 count = chunk.remaining();
                 buffer.append(input.source(), chunk);
-            } else {
-                news.remove(input.pipe().reading());
-                inputs.remove(number);
-                input.pipe().reading().close();
+                if (abandoned) {
+                    inputs.put(number, input);
+                    news.add(input.pipe().reading(), number);
+                } else if (!open) {
+                    news.remove(input.pipe().reading());
+                    inputs.remove(number);
+                    input.pipe().reading().close();
+                }
+            } catch (SystemCallException | RuntimeException e) {
+                // The other pipes must still be read.
+                warn("Cannot read the output of a resource", e);
+                pause();
             }
-        } catch (SystemCallException | RuntimeException e) {
-            // The other pipes must still be read.
-            warn("Cannot read the output of a resource", e);
-            pause();
+            bytesSincePause += count;
+            readsSincePause++;
+            if (bytesSincePause >= CHUNK_BYTES || readsSincePause >= READS_PER_PAUSE) {
+                pause();
+            }
+            return count == CHUNK_BYTES;
         }
-        bytesSincePause += count;
-        readsSincePause++;
-        if (bytesSincePause >= CHUNK_BYTES || readsSincePause >= READS_PER_PAUSE) {
-            pause();
-        }
-        return count == CHUNK_BYTES;
-    }
 
-    private void pause() {
-        bytesSincePause = 0;
-        readsSincePause = 0;
-        pauseAfterWork(readingSinceNanos, READ_PAUSE_NANOS);
-        readingSinceNanos = BootClock.now();
+        private boolean readChunk(long number, Input input) throws SystemCallException {
+            var read = Optional.of(new Read(++reads, number));
+            current.set(read);
+            try {
+                return input.pipe().read(chunk);
+            } finally {
+                synchronized (this) {
+                    abandoned = !current.compareAndSet(read, Optional.empty());
+                }
+            }
+        }
+
+        private void pause() {
+            bytesSincePause = 0;
+            readsSincePause = 0;
+            pauseAfterWork(readingSinceNanos, READ_PAUSE_NANOS);
+            readingSinceNanos = BootClock.now();
+        }
     }
 
     private static void pauseAfterWork(long beganNanos, long minNanos) {

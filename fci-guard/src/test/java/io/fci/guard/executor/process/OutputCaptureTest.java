@@ -65,6 +65,28 @@ class OutputCaptureTest {
     }
 
     @Test
+    void aProcessThatHoldsTheLockOfItsPipeBlocksNoOther() throws Exception {
+        // The splice from a silent socket holds the lock, while the pipe has bytes that the reader wants.
+        var holder = new Launch(List.of("/usr/bin/python3", "-c", """
+                import os, socket, sys
+                silent, other = socket.socketpair()
+                os.write(1, b'x' * 300_000)
+                open(sys.argv[1], 'w').close()
+                os.splice(silent.fileno(), 1, 1)
+                """, data.resolve("printed").toString()), List.of(), Optional.empty(), Optional.empty());
+        try (var output = capture.open(new OutputSource("stuck", "copy")); var child = holder.startWithOutput(output)) {
+            try {
+                Deadline.until("it has printed", 60_000, () -> Files.exists(data.resolve("printed")));
+                run("head -c 500000 /dev/zero");
+            } finally {
+                child.signal(9);
+                child.ended().readable((int) scaled(60_000));
+                child.collect();
+            }
+        }
+    }
+
+    @Test
     void theOutputOfAProcessThatExitsAtOnceIsCompleteAndInOrder() throws Exception {
         capture.printBefore(WEB, "before\n");
         run("echo out; echo error >&2; echo reopened > /dev/stdout; printf end");
