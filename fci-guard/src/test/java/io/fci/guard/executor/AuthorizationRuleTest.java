@@ -70,7 +70,7 @@ class AuthorizationRuleTest {
             }
         }
         assertThat(inside).contains("AuthorizedSteps.addAddress calls HostAddresses.add",
-                "ProcessControl.spawn calls Launch.start");
+                "ProcessControl.spawn calls Launch.startWithOutput");
         assertThat(outside).containsExactlyInAnyOrderElementsOf(EXCEPTIONS);
     }
 
