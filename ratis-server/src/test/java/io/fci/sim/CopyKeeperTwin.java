@@ -74,12 +74,7 @@ final class CopyKeeperTwin {
         controller.decide().ifPresent(goal -> program.ifPresent(it -> it.receive(goal)));
         if (controller.mustHalt() && !halting) {
             halting = true;
-            killCopy(result -> {
-                halting = false;
-                if (result instanceof Result.Done) {
-                    controller.halted();
-                }
-            });
+            killCopy(_ -> halting = false);
         }
         var notified = List.copyOf(waiting);
         waiting.clear();
@@ -157,7 +152,13 @@ final class CopyKeeperTwin {
         var child = daemon.replica.state().group(Database.GROUP.on(daemon.host.name)).orElseThrow();
         child.owner().ifPresentOrElse(
                 owner -> AgentTwin.Doing.of(daemon, (hands, reply) -> hands.halt(owner.incarnation(),
-                        new EpochKey(child.name(), owner.epoch()), child.resources().firstKey(), reply)).begin(then),
+                        new EpochKey(child.name(), owner.epoch()), child.resources().firstKey(), reply))
+                        .begin(result -> {
+                            if (result instanceof Result.Done) {
+                                controller.halted();
+                            }
+                            then.accept(result);
+                        }),
                 () -> then.accept(Result.done()));
     }
 }

@@ -83,6 +83,14 @@ public final class CopySupervisor {
         return status.phase() == Phase.PRIMARY && status.primary().isEmpty();
     }
 
+    /// The guard has frozen and killed the copy. Its exit, and with it the report of its failure, may take any time.
+    public void killed() {
+        status = status.map(last -> last.phase() == Phase.STARTING
+                ? last
+                : new CopyStatus(last.run(), Phase.STOPPED, last.dataId(), last.position(), Optional.empty(), "",
+                        last.details(), Optional.empty()));
+    }
+
     /// The node has been suspended.
     public void paused() {
         planner.paused();
@@ -100,8 +108,10 @@ public final class CopySupervisor {
     ///
     /// @param secret for a group that has none yet
     public Optional<Command.OfCopies> report(State state, Group group, Replication.Secret secret, long now) {
-        var child = ChildGroups.on(state, group, self)
-                .filter(each -> each.owner().filter(owner -> owner.intent() instanceof Ownership.Intent.Run)
+        boolean halted = status.filter(each -> each.phase() == Phase.STOPPED).isPresent()
+                && CopyStates.undemoted(state, group).equals(Optional.of(self));
+        var child = ChildGroups.on(state, group, self).filter(
+                each -> each.owner().filter(owner -> halted || owner.intent() instanceof Ownership.Intent.Run)
                         .isPresent());
         var resource = child.map(each -> each.resources().get(each.resources().firstKey()))
                 .filter(each -> !each.rests());

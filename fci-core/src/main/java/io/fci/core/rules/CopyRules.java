@@ -59,7 +59,12 @@ public final class CopyRules {
         var report = c.report();
         var before = group.replication().copy(c.node());
         var next = group.replication().with(c.node(), before.withReport(report, turn.now()));
-        if (CopyStates.report(turn.state(), group.withReplication(next), c.node()).isEmpty()) {
+        // A copy that is ordered to stop may be unable to exit, and a promotion waits for it.
+        boolean halted = report.phase() == Phase.STOPPED
+                && CopyStates.undemoted(turn.state(), group).equals(Optional.of(c.node())) && before.report()
+                        .filter(last -> last.epoch() == report.epoch() && last.attempt() == report.attempt())
+                        .isPresent();
+        if (!halted && CopyStates.report(turn.state(), group.withReplication(next), c.node()).isEmpty()) {
             throw Refused.because(STALE, "the copy of " + c.group() + " on " + c.node() + " has stopped or restarted");
         }
         if (Stream

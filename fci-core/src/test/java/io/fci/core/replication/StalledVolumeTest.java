@@ -7,9 +7,11 @@ import static io.fci.core.replication.ToyCluster.DB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.explain.CopySummary;
+import io.fci.core.state.CopyReport.Phase;
 import io.fci.core.state.CopyReport.Volume;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Replication;
+import io.fci.core.status.CopyStates;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -59,6 +61,16 @@ class StalledVolumeTest {
         stall(3, A);
         assertThat(killed).containsOnlyKeys(A);
         assertThat(killed.get(A)).contains("data volume");
+    }
+
+    @Test
+    void aKilledPrimaryIsReportedAsStoppedBeforeItsExit() {
+        create(OptionalInt.empty(), false);
+        stall(12, A);
+        supervisors.get(A).killed();
+        supervisors.get(A).report(cluster.state, cluster.db(), Replication.Secret.NONE, cluster.now)
+                .ifPresent(cluster::apply);
+        assertThat(CopyStates.isIn(cluster.state, cluster.db(), A, Phase.STOPPED)).isTrue();
     }
 
     @Test

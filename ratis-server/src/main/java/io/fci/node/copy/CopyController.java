@@ -178,17 +178,21 @@ public final class CopyController {
         }
     }
 
-    /// Whether the caller has to kill the copy, and then call [#halted]. It has outlived its role, and the log takes
-    /// its failure as proof that it cannot act, so the kill must come first (B3).
+    /// Whether the caller has to kill the copy, because it has outlived its role (B3).
     public boolean mustHalt() {
         return context.current().getAsBoolean() && now() - demotedAt >= CopySupervisor.FAILURE_MILLIS
                 && group().flatMap(group -> CopyStates.undemoted(context.state().get(), group))
                         .equals(Optional.of(context.self()));
     }
 
+    /// The caller has killed the copy, so another one may be promoted.
     public void halted() {
+        if (mustHalt()) {
+            process.ifPresent(ending -> ending.end("it could not be demoted"));
+        }
         demotedAt = now();
-        process.ifPresent(ending -> ending.end("it could not be demoted"));
+        supervisor.killed();
+        wake.run();
     }
 
     /// @param ending is ended if the role fails

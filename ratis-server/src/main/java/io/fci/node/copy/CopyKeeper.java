@@ -115,9 +115,6 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
         }
         try {
             halt();
-            synchronized (this) {
-                controller.halted();
-            }
         } catch (HandsRefused e) {
             LOG.warn("Cannot kill a copy that was not demoted, trying again: group={} error={}", name, e.getMessage());
         }
@@ -165,6 +162,9 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
             context.hands().halt(
                     new GroupClaim(owner.get().incarnation(), child.get().name().value(), owner.get().epoch()),
                     child.get().resources().firstKey().value());
+            synchronized (this) {
+                controller.halted();
+            }
         }
     }
 

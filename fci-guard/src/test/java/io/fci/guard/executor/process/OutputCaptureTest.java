@@ -84,6 +84,8 @@ class OutputCaptureTest {
                 child.collect();
             }
         }
+        // The writer must not create files while the directory is removed.
+        capture.flush();
     }
 
     @Test
