@@ -132,7 +132,9 @@ class OtherCopiesIT {
     }
 
     private static void applyRedis(String name, String address, String arguments) {
-        lab.plan.nodes().forEach(node -> lab.onNode(node, "install", "-do", "nobody", "/tmp/" + name).orFail());
+        // Unlike a node's /tmp, this survives its restart.
+        var data = lab.file(name);
+        lab.plan.nodes().forEach(node -> lab.onNode(node, "mkdir", "-p", data.resolve(node).toString()).orFail());
         apply(name + ".yaml", """
                 name: %s
                 spec:
@@ -142,12 +144,11 @@ class OtherCopiesIT {
                       replicated:
                         driver: [redis]
                         process:
-                          command: [/usr/bin/redis-server, --dir, /tmp/%<s, --requirepass, words,
-                            --repl-diskless-sync-delay, "0", %s]
-                          user: nobody
+                          command: [/bin/sh, -c, 'exec /usr/bin/redis-server --dir "$0/$FCI_NODE" "$@"', %s,
+                            --requirepass, words, --repl-diskless-sync-delay, "0", %s]
                           environment: {REDISCLI_AUTH: words}
                     - {id: ip, depends_on: [{any_of: [redis]}], ip_address: {address: %s/24}}
-                """.formatted(name, arguments, address));
+                """.formatted(name, data, arguments, address));
         awaitComplete(name);
     }
 
