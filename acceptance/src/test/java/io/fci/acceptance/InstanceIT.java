@@ -99,6 +99,7 @@ class InstanceIT {
         }
         lab.fci("online", "orders").orFail();
         assertThat(orders.answers().epoch()).isGreaterThan(before.epoch());
+        assertThat(lab.fci("online", "orders").orFail().out()).contains("orders was brought online already.");
     }
 
     /// The client is an ISATAP host of its own make: nothing of ours is at its end of the tunnel.
