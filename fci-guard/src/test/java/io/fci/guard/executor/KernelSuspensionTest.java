@@ -160,7 +160,7 @@ class KernelSuspensionTest {
         }
 
         /// The listeners stay open while the gate is closed, as those of a guard that hangs.
-        private void theGateCoversOnlyTheGuardsOwnProbePorts() throws Exception {
+        private void theGateCoversOnlyTheGuardsOwnProbePorts() throws IOException, InterruptedException {
             var group = new Claim(1, "probed", 6);
             int taken = PROBE_PORT + 1;
             guard.succeed(new HandsRequest.Open(group, TERMS));

@@ -88,6 +88,7 @@ class LeaseWithdrawalTest {
                     Optional.empty())),
             new Case("Signal", claim -> new HandsRequest.Signal(claim, "r", 18)).after(LeaseWithdrawalTest::process),
             new Case("Kill", claim -> new HandsRequest.Kill(claim, "r")).after(LeaseWithdrawalTest::address),
+            new Case("Halt", claim -> new HandsRequest.Halt(claim, "r")).after(LeaseWithdrawalTest::process),
             new Case("Undo", claim -> new HandsRequest.Undo(claim, "r", 60_000)).after(LeaseWithdrawalTest::oneShot),
             new Case("Fence", claim -> new HandsRequest.Fence(claim, "r")).after(LeaseWithdrawalTest::address),
             new Case("Examine", claim -> new HandsRequest.Examine(
