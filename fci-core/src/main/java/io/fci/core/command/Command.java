@@ -176,11 +176,9 @@ public sealed interface Command {
 
         @Override
         public Optional<Feature> needs() {
-            if (teardown.filter(done -> done.reason() != LossReason.UNKNOWN).isPresent()) {
-                return Optional.of(teardown.get().reason().feature());
-            }
-            if (otherMachine) {
-                return Optional.of(Feature.MACHINE_CHANGES);
+            if (otherMachine || teardown.filter(done -> done.reason() != LossReason.UNKNOWN).isPresent()) {
+                return teardown.flatMap(done -> done.reason().needs())
+                        .or(() -> Optional.of(otherMachine ? Feature.MACHINE_CHANGES : Feature.LOSS_REASONS));
             }
             return endedMillis == 0 ? Optional.empty() : Optional.of(Feature.OUTAGES_BEFORE_A_RETURN);
         }
@@ -502,7 +500,7 @@ public sealed interface Command {
         @Override
         public Optional<Feature> needs() {
             if (evidence instanceof Evidence.Dead dead && (dead.reason() != LossReason.UNKNOWN || dead.common())) {
-                return Optional.of(dead.reason().feature());
+                return dead.reason().needs().or(() -> Optional.of(Feature.LOSS_REASONS));
             }
             return evidence instanceof Evidence.Dead dead && dead.endedMillis() != 0
                     ? Optional.of(Feature.OUTAGES_BEFORE_A_RETURN)
@@ -544,8 +542,9 @@ public sealed interface Command {
 
         @Override
         public Optional<Feature> needs() {
-            return byGuard.map(stop -> stop.lease().feature())
-                    .or(() -> Optional.of(Feature.PROBED_RELEASES).filter(_ -> probedGeneration.isPresent()));
+            return byGuard.flatMap(stop -> stop.lease().needs()).or(() -> probedGeneration.isPresent()
+                    ? Optional.of(Feature.PROBED_RELEASES)
+                    : byGuard.map(_ -> Feature.SUSPENSION));
         }
     }
 
@@ -639,7 +638,7 @@ public sealed interface Command {
             implements OfInterruptions {
         @Override
         public Optional<Feature> needs() {
-            return Optional.of(reason.feature());
+            return reason.needs().or(OfInterruptions.super::needs);
         }
     }
 
@@ -666,7 +665,7 @@ public sealed interface Command {
             implements OfInterruptions {
         @Override
         public Optional<Feature> needs() {
-            return Optional.of(reason.feature());
+            return reason.needs().or(OfInterruptions.super::needs);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.fci.core.state;
 
+import java.util.Optional;
+
 /// Why a lease was suspended or has ended, or why a node has no working daemon. The guard's protocol has the same
 /// constants. The names are stored.
 public enum LossReason {
@@ -59,11 +61,11 @@ public enum LossReason {
         if (!Feature.LOSS_REASONS.isIn(state)) {
             return UNKNOWN;
         }
-        return feature().isIn(state) ? this : GUARD_EXITED;
+        return needs().filter(feature -> !feature.isIn(state)).isPresent() ? GUARD_EXITED : this;
     }
 
-    /// What a command with this reason needs.
-    public Feature feature() {
-        return this == SELF_FENCED ? Feature.SELF_FENCE_REASON : Feature.LOSS_REASONS;
+    /// What a command with this reason needs, beyond the feature that introduced its field.
+    public Optional<Feature> needs() {
+        return this == SELF_FENCED ? Optional.of(Feature.SELF_FENCE_REASON) : Optional.empty();
     }
 }
