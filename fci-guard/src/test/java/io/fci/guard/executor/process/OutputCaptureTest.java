@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,7 +91,8 @@ class OutputCaptureTest {
     }
 
     @Test
-    void theOutputOfAProcessThatExitsAtOnceIsCompleteAndInOrder() throws Exception {
+    void theOutputOfAProcessThatExitsAtOnceIsCompleteAndInOrder()
+            throws ExecutionException, IOException, InterruptedException, TimeoutException {
         capture.printBefore(WEB, "before\n");
         run("echo out; echo error >&2; echo reopened > /dev/stdout; printf end");
         capture.printAfter(WEB, "\nafter\n");
@@ -102,9 +105,10 @@ class OutputCaptureTest {
     }
 
     @Test
-    void aStalledDiskBlocksNoProcessAndEveryLineIsWrittenOrCounted() throws Exception {
+    void aStalledDiskBlocksNoProcessAndEveryLineIsWrittenOrCounted() throws IOException, InterruptedException {
         int lines = 15_000;
-        synchronized (files) {
+        var disk = files;
+        synchronized (disk) {
             run("seq -f %099.0f " + lines);
             assertThat(file).doesNotExist();
         }
@@ -124,7 +128,8 @@ class OutputCaptureTest {
     void aWaitForAStalledDiskTimesOut() throws Exception {
         var impatient = new OutputCapture(files, Duration.ofMillis(1), new Chores(logged::add), logged::add);
         var reported = new CompletableFuture<Boolean>();
-        synchronized (files) {
+        var disk = files;
+        synchronized (disk) {
             impatient.printBefore(WEB, "last words\n");
             impatient.afterWritten(WEB, () -> reported.complete(true));
             assertThat(reported.get(scaled(60), TimeUnit.SECONDS)).isTrue();
@@ -133,7 +138,7 @@ class OutputCaptureTest {
     }
 
     @Test
-    void aFileThatCannotBeWrittenHarmsNoProcessAndNoLinkIsFollowed() throws Exception {
+    void aFileThatCannotBeWrittenHarmsNoProcessAndNoLinkIsFollowed() throws IOException, InterruptedException {
         var elsewhere = data.resolve("elsewhere");
         Files.createDirectories(file.getParent());
         Files.createSymbolicLink(file, elsewhere);
