@@ -8,12 +8,15 @@ import io.fci.core.command.Evidence;
 import io.fci.core.command.Proposal;
 import io.fci.core.explain.Explain;
 import io.fci.core.explain.Explain.Candidate;
+import io.fci.core.placement.Majority;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
+import io.fci.core.placement.Switchover;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Feature;
+import io.fci.core.state.FinalPosition;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Intent;
@@ -84,21 +87,45 @@ class ExplainPropertyTest {
         }
     }
 
-    /// A primary has no rank while a standby meets the requirement, but takes over from the last one.
+    /// A primary has no rank while a standby meets the requirement, but takes over from the last one. A lagging or
+    /// stalled copy has none while the primary works.
     private static Optional<NodeName> successor(State state, Group group) {
         return firstInLine(state, group).or(() -> Placement.afterOwnerLoss(state, group).stream().findFirst()
-                .filter(_ -> !group.spec().localRequirements().isEmpty()));
+                .filter(_ -> !group.spec().localRequirements().isEmpty() || group.spec().role().isPresent()));
     }
 
-    /// Any node in line takes over if its copy is ahead, and the first if none is.
+    /// Any node in line takes over if its copy is ahead, and the first if none is. Every further condition is told.
     private static void assertMostDataWins(State state, Group group, Command loss) {
-        var lost = apply(offer(state, group, _ -> Optional.empty()), loss);
-        var line = line(state, group);
-        for (var ahead : state.nodes().keySet()) {
-            var offered = offer(lost, group, node -> Optional.of(node.equals(ahead) ? 2L : 1L));
-            assertThat(owner(afterOfferDeadline(offered, group), group)).as("%s is ahead", ahead)
-                    .contains(line.contains(ahead) ? ahead : line.getFirst());
+        // These reports also end a standby's lag or stall, which gives it a rank.
+        var healthy = offer(state, group, _ -> Optional.empty());
+        var lost = apply(healthy, loss);
+        var end = Switchover.requiredAfterOwnerLoss(group);
+        long enough = end.map(each -> Math.max(1, each.position().offset())).orElse(1L);
+        for (var former : CopyStates.formerPrimaries(state, group)) {
+            assertConditionIsTold(state, group, "only after the former primary on [^;]*\\b" + former + "\\b");
+            assertThat(winner(lost, group, _ -> enough)).as("%s is not demoted", former).isEmpty();
+            lost = apply(lost, CopyProgress.report(group, ChildGroups.on(lost, group, former).orElseThrow(),
+                    CopyReport.Phase.STOPPED, CopyProgress.dataId(group, former), Optional.empty(),
+                    CopyReport.Details.NONE));
         }
+        end.ifPresent(_ -> assertConditionIsTold(state, group, "is known to have the last writes"));
+        var line = line(healthy, healthy.group(group.name()).orElseThrow());
+        for (var ahead : state.nodes().keySet()) {
+            assertThat(winner(lost, group, node -> node.equals(ahead) ? enough + 1 : enough)).as("%s is ahead", ahead)
+                    .isEqualTo(Optional.of(line.contains(ahead) ? ahead : line.getFirst())
+                            .filter(_ -> end.map(FinalPosition::isKnown).orElse(true)));
+        }
+    }
+
+    /// An explanation names no successor if the owner's loss also loses the quorum.
+    private static void assertConditionIsTold(State state, Group group, String pattern) {
+        boolean losesQuorum = Majority.pillars(state).contains(owner(state, group).orElseThrow());
+        assertThat(Explain.of(state, group, state.clusterTime()).next())
+                .containsPattern(losesQuorum ? "everything stops" : pattern);
+    }
+
+    private static Optional<NodeName> winner(State lost, Group group, Function<NodeName, Long> offsets) {
+        return owner(afterOfferDeadline(offer(lost, group, offsets.andThen(Optional::of)), group), group);
     }
 
     private static State offer(State before, Group group, Function<NodeName, Optional<Long>> offsets) {

@@ -13,6 +13,7 @@ import io.fci.core.placement.PrimaryChoice;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.replication.SetChoice;
 import io.fci.core.state.Dependencies;
+import io.fci.core.state.FinalPosition;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -150,9 +151,11 @@ class SimulatePropertyTest {
         return state;
     }
 
-    /// The copies are equally far ahead, as a prediction assumes.
+    /// The copies are equally far ahead and have the last writes, as a prediction assumes.
     private static State stepOfCopies(State state, Group group, boolean clones) {
-        var due = CopyProgress.due(state, group, _ -> 0).stream()
+        long offset = group.replication().term().end().filter(FinalPosition::isKnown)
+                .map(end -> end.position().offset()).orElse(0L);
+        var due = CopyProgress.due(state, group, _ -> offset).stream()
                 .filter(command -> clones || !replacesData(group, command)).toList();
         if (!due.isEmpty()) {
             boolean commitWaits = due.getFirst() instanceof Command.ReportResource report

@@ -182,7 +182,7 @@ class SuspensionApiTest {
     /// The leader also reports the dead daemon as silent, which alone would show the group as blocked.
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            "n1"       | it keeps running on n1 until the daemon there works again, or another node can take it
+            "n1"       | it stays on n1 until the daemon there works again, or another node can take it
             "n1", "n2" | the guard of n1 stops it, and then it starts on n2
             """)
     void aGroupOfAnUnattendedNodeStaysOnlineWithAWarning(String nodes, String next) throws StartFailed {

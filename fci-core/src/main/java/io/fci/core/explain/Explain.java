@@ -12,6 +12,7 @@ import io.fci.core.placement.ProbeResults;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.RetryTarget;
 import io.fci.core.placement.StartOrder;
+import io.fci.core.placement.Switchover;
 import io.fci.core.placement.UnattendedGroups;
 import io.fci.core.placement.Verdict;
 import io.fci.core.placement.Verdicts;
@@ -264,7 +265,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         } else {
             unless = "another node can take it";
         }
-        return "it keeps running on " + owned.node() + " until the daemon there works again, or " + unless;
+        return "it stays on " + owned.node() + " until the daemon there works again, or " + unless;
     }
 
     private static String starts(State state, Group group, long now) {
@@ -295,7 +296,8 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                             + (RequirementResults.awaitsOperator(state, group)
                                     ? "it waits until an operator brings it online: its priority is 0"
                                     : then(group, next, order));
-            case Intent.Run() -> ifLost(state, group, owned.node(), Placement.afterOwnerLoss(state, group), now);
+            case Intent.Run() -> ifLost(state, group, owned.node(),
+                    PrimaryChoice.contenders(state, group, Placement.afterOwnerLoss(state, group)), now);
         };
     }
 
@@ -356,7 +358,8 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         var stops = quorumRisk(state);
         return stuck + failed + goesBack(state, group, now) + (Majority.pillars(state).contains(owner)
                 ? stops
-                : "if " + owner + " is lost, " + takenOver(group, owner, order) + (stops.isEmpty() ? "" : "; " + stops))
+                : "if " + owner + " is lost, " + takenOver(state, group, owner, order)
+                        + (stops.isEmpty() ? "" : "; " + stops))
                 + (group.spec().startsByItself() ? budget(state, group, now) : "");
     }
 
@@ -371,7 +374,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                         + ", everything stops: " + Majority.missing(state, List.of());
     }
 
-    private static String takenOver(Group group, NodeName owner, List<NodeName> order) {
+    private static String takenOver(State state, Group group, NodeName owner, List<NodeName> order) {
         if (group.name().isChild()) {
             return "it waits for that node";
         }
@@ -393,8 +396,18 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                             case LEASE_AND_FENCE -> " once " + owner + " is confirmed to be off";
                             case MANUAL -> " once an operator has confirmed that " + owner + " is down";
                         } + group.spec().requiredGroups().stream().map(name -> ", provided that " + name + " is online")
-                                .collect(Collectors.joining()))
+                                .collect(Collectors.joining())
+                        + promotionConditions(state, group))
                 .orElse("no node can take over");
+    }
+
+    private static String promotionConditions(State state, Group group) {
+        var lastWrites = Switchover.requiredAfterOwnerLoss(group)
+                .map(_ -> ", provided that its copy is known to have the last writes").orElse("");
+        var former = CopyStates.formerPrimaries(state, group);
+        return former.isEmpty()
+                ? lastWrites
+                : lastWrites + ", but only after the former primary on " + Majority.list(former, "and") + " is demoted";
     }
 
     /// Only when it is spent: until then a failure moves the group as one expects.

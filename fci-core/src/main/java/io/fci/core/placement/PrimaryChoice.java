@@ -42,6 +42,15 @@ public final class PrimaryChoice {
                 : working.thenComparing(order).thenComparing(furthest));
     }
 
+    /// Those of `nodes` that can be the [#winner]: a stalled synchronous copy loses to any other, whatever its data.
+    public static List<NodeName> contenders(State state, Group group, List<NodeName> nodes) {
+        if (group.spec().role().isEmpty() || CopyStates.policy(group).asynchronous()) {
+            return nodes;
+        }
+        var working = nodes.stream().filter(node -> !CopyStates.isStalled(state, group, node)).toList();
+        return working.isEmpty() ? nodes : working;
+    }
+
     private static Optional<CopyReport.Offer> offer(State state, Group group, NodeName node) {
         return CopyStates.report(state, group, node).flatMap(CopyReport::offer);
     }

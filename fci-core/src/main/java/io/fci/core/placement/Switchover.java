@@ -40,6 +40,12 @@ public final class Switchover {
                         || keepsItsMemory(state, group, former, each)));
     }
 
+    /// What would be [#required] if the owner were lost now. Its copy can be demoted before the log releases the role.
+    public static Optional<FinalPosition> requiredAfterOwnerLoss(Group group) {
+        return group.replication().term().end().filter(end -> CopyStates.policy(group).asynchronous()
+                && end.persistence() != FinalPosition.Persistence.NONE);
+    }
+
     /// A copy that has restarted has neither a final position nor a term.
     private static boolean keepsItsMemory(State state, Group group, NodeName former, FinalPosition end) {
         return !Shutdown.isMarked(state, state.nodes().get(former)) && CopyStates.report(state, group, former)

@@ -36,10 +36,9 @@ public final class ObedientCopies {
         var last = group.replication().copy(node).report();
         var dataId = last.map(CopyReport::dataId).orElse("");
         boolean owns = group.owner().filter(owner -> owner.node().equals(node)).isPresent();
-        var phase = owns
-                ? Phase.PRIMARY
-                : dataId.isEmpty() ? last.map(CopyReport::phase).orElse(Phase.EMPTY) : Phase.STANDBY;
-        var offer = Optional.of(new CopyReport.Offer(CopyPosition.UNKNOWN, 0)).filter(_ -> group.owner().isEmpty());
+        var withoutData = last.map(CopyReport::phase).filter(each -> each != Phase.PRIMARY).orElse(Phase.EMPTY);
+        var phase = owns ? Phase.PRIMARY : dataId.isEmpty() ? withoutData : Phase.STANDBY;
+        var offer = Optional.of(new CopyReport.Offer(position(group), 0)).filter(_ -> group.owner().isEmpty());
         var next = new CopyReport(child.owner().orElseThrow().epoch(),
                 child.resources().get(child.resources().firstKey()).attempt(),
                 owns ? "simulated" : "simulated after term " + group.replication().term().number(), phase, dataId,
@@ -47,6 +46,13 @@ public final class ObedientCopies {
         return last.equals(Optional.of(next))
                 ? Optional.empty()
                 : Optional.of(new Command.ReportCopy(group.name(), node, next, Replication.Secret.NONE));
+    }
+
+    /// In a planned change, the copies have reached the demoted primary's final position.
+    private static CopyPosition position(Group group) {
+        return group.replication().term().end()
+                .map(end -> end.isKnown() ? end.position() : new CopyPosition(end.position().term(), 0))
+                .orElse(CopyPosition.UNKNOWN);
     }
 
     private static Optional<Command> changeOfSet(State state, Group group, NodeName owner) {

@@ -12,6 +12,7 @@ import io.fci.core.state.Ownership;
 import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
+import java.util.List;
 import java.util.Optional;
 
 /// What follows from the state about the copies of a group with replicated data.
@@ -35,14 +36,20 @@ public final class CopyStates {
 
     /// The node whose copy may still act as the primary, although the group has no owner.
     public static Optional<NodeName> undemoted(State state, Group group) {
-        if (!Feature.UNLIMITED_COPIES.isIn(state) || group.owner().isPresent()) {
-            return Optional.empty();
+        return group.owner().isPresent() ? Optional.empty() : formerPrimaries(state, group).stream().findFirst();
+    }
+
+    /// The nodes other than the owner whose copies may still act as the primary. The next promotion waits for them.
+    public static List<NodeName> formerPrimaries(State state, Group group) {
+        if (!Feature.UNLIMITED_COPIES.isIn(state)) {
+            return List.of();
         }
         // Unlike in a current report, a copy that is only ordered to stop counts.
         return group.replication().copies().keySet().stream().filter(node -> group.replication().copy(node).report()
                 .filter(report -> mayBePrimary(group, node, report) && ChildGroups.on(state, group, node)
                         .filter(child -> isAbout(report, child)).isPresent())
-                .isPresent()).findFirst();
+                .isPresent()).filter(node -> group.owner().filter(owner -> owner.node().equals(node)).isEmpty())
+                .toList();
     }
 
     /// The chosen run of a server may be in the middle of its promotion.

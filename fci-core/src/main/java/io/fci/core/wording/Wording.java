@@ -153,7 +153,7 @@ public final class Wording {
             case DISKS_STALLED -> "the disks of the log stalled on {0} for up to {1} ms";
             case ON_NODES -> "on {0}, {1}";
             case ON_EACH_NODE -> "on each node, {0}";
-            case NODE_UNATTENDED -> "node {0} has no working daemon: {1}; its groups keep running unless another node"
+            case NODE_UNATTENDED -> "node {0} has no working daemon: {1}; it keeps its groups unless another node"
                     + " can take them";
             case NODE_ATTENDED -> "node {0} has a working daemon again";
             case REFUSE_OWNER_UNATTENDED -> "group '{0}' is on {1}, which has no working daemon ({2}) and so cannot"
