@@ -32,7 +32,7 @@ public final class NodeProbePorts {
         return port;
     }
 
-    /// The ports that another program has on an address of the node.
+    /// The ports that cannot listen on an address of the node.
     public List<String> warnings() {
         return ports.values().stream().flatMap(port -> port.warning.stream()).distinct().sorted().limit(MAX_WARNINGS)
                 .toList();
@@ -58,11 +58,7 @@ public final class NodeProbePorts {
             try {
                 var answer = hands.call(() -> new HandsRequest.OpenProbePort(key.claim().wire(), key.resource(),
                         address, number, nodeAddresses), HandsAnswer.Said.class);
-                warning = answer.well()
-                        ? Optional.empty()
-                        : Optional.of(answer.words()
-                                + "; the port answers only on the virtual IP until you free it and restart that"
-                                + " address");
+                warning = answer.well() ? Optional.empty() : Optional.of(answer.words());
             } catch (HandsRefused e) {
                 if (e.reason() != HandsRefused.Reason.SYSTEM) {
                     throw e;

@@ -156,13 +156,34 @@ final class GateTables {
     }
 
     /// Called before a probe port listens on an address of the node. It stays covered as long as `address` does.
-    synchronized void coverProbe(InetAddress address, InetSocketAddress probe) {
-        probes.computeIfAbsent(address, _ -> new HashSet<>()).add(probe);
+    synchronized void coverProbe(InetAddress address, InetSocketAddress probe) throws IOException {
+        var own = probes.computeIfAbsent(address, _ -> new HashSet<>());
+        boolean shared = probes.values().stream().anyMatch(each -> each.contains(probe));
+        own.add(probe);
         try {
-            addOrRestore(List.of(GateRules.coverProbe(probe)));
+            if (!shared) {
+                addOrRestore(List.of(GateRules.coverProbe(probe)));
+            }
         } catch (IOException e) {
-            log.warn("Cannot add a probe port to the kernel gate, so it is not gated",
-                    "address", probe.getAddress().getHostAddress(), "port", probe.getPort(), "error", e.getMessage());
+            own.remove(probe);
+            throw e;
+        }
+    }
+
+    /// Called when the probe ports of `address` are closed. Those that another virtual IP shares stay covered.
+    synchronized void uncoverProbes(InetAddress address) {
+        var unused = probes.remove(address);
+        if (unused == null) {
+            return;
+        }
+        unused.removeAll(allProbes());
+        try {
+            if (!unused.isEmpty()) {
+                netlink.apply(unused.stream().flatMap(probe -> GateRules.uncoverProbe(probe).stream()).toList(), 0);
+            }
+        } catch (IOException e) {
+            log.warn("Cannot remove a probe port from the kernel gate", "address", address.getHostAddress(),
+                    "error", e.getMessage());
         }
     }
 
@@ -185,17 +206,12 @@ final class GateTables {
 
     /// Called when `address` is gone, or did not come.
     synchronized void uncover(InetAddress address) {
-        var unused = probes.remove(address);
-        if (!covered.remove(address) && unused == null) {
+        uncoverProbes(address);
+        if (!covered.remove(address)) {
             return;
         }
-        var changes = new ArrayList<>(GateRules.uncover(frames, address));
-        if (unused != null) {
-            unused.removeAll(allProbes());
-            unused.forEach(probe -> changes.addAll(GateRules.uncoverProbe(probe)));
-        }
         try {
-            netlink.apply(changes, 0);
+            netlink.apply(GateRules.uncover(frames, address), 0);
         } catch (IOException e) {
             log.warn("Cannot remove a virtual IP from the kernel gate", "address", address.getHostAddress(),
                     "error", e.getMessage());

@@ -45,11 +45,7 @@ final class KernelAddresses implements Addresses {
         this.routes = files.keepRoutes(here);
         this.monitor = new AddressMonitor(netlink);
         this.search = new AddressSearch(netlink, here);
-        this.probePorts = new ProbeListeners((address, probe) -> {
-            if (gate.isPresent()) {
-                gate.get().coverProbe(address, probe);
-            }
-        });
+        this.probePorts = new ProbeListeners(gate);
         probePorts.warmUp();
     }
 

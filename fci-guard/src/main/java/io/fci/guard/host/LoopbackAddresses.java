@@ -20,7 +20,7 @@ final class LoopbackAddresses implements Addresses {
     private final ProbeListeners probePorts;
 
     LoopbackAddresses() throws IOException {
-        probePorts = new ProbeListeners((_, _) -> {});
+        probePorts = new ProbeListeners(Optional.empty());
     }
 
     @Override

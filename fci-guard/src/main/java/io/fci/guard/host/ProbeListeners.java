@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /// The listeners of the probe ports. Each belongs to a virtual IP, and one on an address of the node is shared by all
@@ -33,7 +32,7 @@ final class ProbeListeners {
     /// All memory of a guard is locked.
     private static final int STACK_BYTES = 256 * 1_024;
 
-    private final BiConsumer<InetAddress, InetSocketAddress> gate;
+    private final Optional<GateTables> gate;
     private final Wakeup changed = new Wakeup();
     private final Map<InetAddress, List<InetSocketAddress>> uses = new HashMap<>();
     private final Map<InetSocketAddress, TcpListener> listeners = new HashMap<>();
@@ -41,14 +40,14 @@ final class ProbeListeners {
     private final Map<InetSocketAddress, String> failures = new HashMap<>();
     private boolean running;
 
-    /// @param gate gets a virtual IP and its port on an address of the node, before that accepts connections. It never
-    ///        gets the port of another program
-    ProbeListeners(BiConsumer<InetAddress, InetSocketAddress> gate) throws SystemCallException {
+    /// @param gate covers a port on an address of the node before it accepts connections, but never that of another
+    ///        program
+    ProbeListeners(Optional<GateTables> gate) throws SystemCallException {
         this.gate = gate;
     }
 
     /// Links the system calls, which would otherwise delay the first takeover.
-    void warmUp() throws SystemCallException {
+    void warmUp() throws IOException {
         try (var listener = TcpListener.open(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), () -> {})) {
             listener.acceptAndClose();
         }
@@ -63,21 +62,41 @@ final class ProbeListeners {
         if (!wanted.equals(uses.get(address))) {
             close(address);
             uses.put(address, wanted);
+            // A suspension leaves its entries behind, and another program may have taken the port since.
+            gate.ifPresent(tables -> tables.uncoverProbes(address));
             // The gate already covers the whole virtual IP.
             listen(virtual, () -> {});
-            if (!failures.containsKey(virtual)) {
-                wanted.stream().skip(1).forEach(own -> listen(own, () -> gate.accept(address, own)));
-            }
         }
         if (failures.containsKey(virtual)) {
             var failure = new IOException(failures.get(virtual));
             close(address);
             throw failure;
         }
-        return wanted.stream().map(failures::get).filter(Objects::nonNull).findFirst();
+        for (var own : wanted.subList(1, wanted.size())) {
+            try {
+                listen(own, () -> cover(address, own));
+            } catch (IOException e) {
+                // An ungated port would answer for a guard that hangs. The daemon's next check tries again.
+                return Optional.of(describe(own, e));
+            }
+        }
+        return wanted.stream().map(failures::get).filter(Objects::nonNull).findFirst()
+                .map(failure -> failure + "; the port answers only on the virtual IP until you free it and restart"
+                        + " that address");
     }
 
-    private void listen(InetSocketAddress endpoint, Runnable cover) {
+    private void cover(InetAddress address, InetSocketAddress probe) throws IOException {
+        try {
+            if (gate.isPresent()) {
+                gate.get().coverProbe(address, probe);
+            }
+        } catch (IOException e) {
+            throw new IOException("the kernel gate cannot cover it: " + e.getMessage(), e);
+        }
+    }
+
+    /// @throws IOException if `cover` fails; a failure of the socket is recorded instead
+    private void listen(InetSocketAddress endpoint, TcpListener.Preparation cover) throws IOException {
         if (listeners.containsKey(endpoint)) {
             cover.run();
         } else if (!failures.containsKey(endpoint)) {

@@ -3,6 +3,7 @@ package io.fci.guard.linux;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
@@ -31,6 +32,11 @@ public final class TcpListener implements AutoCloseable {
     private static final MethodHandle ACCEPT = Libc.call("accept4",
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS, JAVA_INT));
 
+    /// The socket never listens if this fails.
+    public interface Preparation {
+        void run() throws IOException;
+    }
+
     private final Descriptor socket;
 
     private TcpListener(Descriptor socket) {
@@ -38,7 +44,7 @@ public final class TcpListener implements AutoCloseable {
     }
 
     /// @param bound runs when the port has proved to be free, before the kernel accepts any connection
-    public static TcpListener open(InetSocketAddress endpoint, Runnable bound) throws SystemCallException {
+    public static TcpListener open(InetSocketAddress endpoint, Preparation bound) throws IOException {
         var socket = Sockets.open(Sockets.family(endpoint.getAddress()), STREAM_NONBLOCKING, 0);
         try (var arena = Arena.ofConfined()) {
             var on = arena.allocateFrom(JAVA_INT, 1);
@@ -51,7 +57,7 @@ public final class TcpListener implements AutoCloseable {
             if (call(LISTEN, socket, BACKLOG) != 0) {
                 throw Libc.failed("listen");
             }
-        } catch (SystemCallException | RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             socket.close();
             throw e;
         }

@@ -8,6 +8,7 @@ import io.fci.guard.linux.IpSocket;
 import io.fci.guard.linux.NfTables;
 import io.fci.guard.linux.RouteNetlink;
 import io.fci.guard.linux.SystemCallException;
+import io.fci.guard.linux.TcpListener;
 import io.fci.guard.log.LogEntry;
 import io.fci.guard.testbed.Deadline;
 import io.fci.guard.testbed.Shell;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -46,6 +48,7 @@ final class GateInNamespace {
         holdsBackWrongAnswersAboutTunnels();
         coversAddresses(tables);
         coversAProbePortUntilItsLastAddressIsGone(tables);
+        aProbePortListensOnlyWhileItIsCovered(tables);
         hooksANewInterface(tables);
         hooksWhatStaysWhileOthersComeAndGo(tables, notes);
         prolongsOnlyWhatIsOpen(tables);
@@ -131,6 +134,33 @@ final class GateInNamespace {
         assertThat(rules()).doesNotContain("10.1.2.11").contains("fd00::11 . 9999");
         tables.uncoverAll();
         assertThat(rules()).doesNotContain("fd00::11");
+    }
+
+    private static void aProbePortListensOnlyWhileItIsCovered(GateTables tables) throws Exception {
+        var listeners = new ProbeListeners(Optional.of(tables));
+        var node = List.of(PROBE4.getAddress());
+        var script = Files.createTempFile("gate", ".nft");
+        var intact = rules();
+        Files.writeString(script, "flush ruleset\n"
+                + intact.replace("set probes4 {", "set probes4 {\nflags constant"));
+        Shell.run("nft", "-f", script.toString());
+        assertThat(listeners.open(V4, 9_999, node).orElseThrow()).contains("the kernel gate cannot cover it");
+        assertThat(Shell.run("ss", "-Hlnt")).contains("10.1.2.3:9999").doesNotContain("10.1.2.11");
+
+        Files.writeString(script, "flush ruleset\n" + intact);
+        Shell.run("nft", "-f", script.toString());
+        Files.delete(script);
+        assertThat(listeners.open(V4, 9_999, node)).isEmpty();
+        assertThat(Shell.run("ss", "-Hlnt")).contains("10.1.2.11:9999");
+        assertThat(rules()).contains("10.1.2.11 . 9999");
+
+        // Another program takes the port during a suspension.
+        listeners.closeAll();
+        try (var _ = TcpListener.open(PROBE4, () -> {})) {
+            assertThat(listeners.open(V4, 9_999, node).orElseThrow()).contains("until you free it");
+            assertThat(rules()).doesNotContain("10.1.2.11");
+        }
+        listeners.closeAll();
     }
 
     private static void hooksANewInterface(GateTables tables) throws Exception {
