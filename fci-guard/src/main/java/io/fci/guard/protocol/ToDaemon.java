@@ -116,6 +116,9 @@ public sealed interface ToDaemon {
         public static final int NOTHING_LEFT = -2;
         /// With the signal 9: the kernel had no memory for it.
         public static final int NO_MEMORY = -3;
+        /// If an exit is reported before the process's output is in the file, a line with this prefix precedes the
+        /// output of the next process.
+        public static final String NEXT_PROCESS = "fci-next-process:";
     }
 
     /// Another process is the main one of a resource from now on, and it may say something else of itself.

@@ -2,6 +2,7 @@ package io.fci.resource.logs;
 
 import io.fci.core.state.Names;
 import io.fci.core.state.OcfAgent;
+import io.fci.guard.protocol.ToDaemon;
 import io.fci.time.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -140,6 +141,8 @@ public final class Printed {
         try {
             var lines = whole(file(group, resource).last(start, READ_BYTES)).stream().map(String::strip)
                     .filter(line -> !line.isEmpty()).toList();
+            lines = lines.reversed().stream().takeWhile(line -> !line.startsWith(ToDaemon.Exited.NEXT_PROCESS)).toList()
+                    .reversed();
             // Before it is cut, which could leave a part.
             var shown = lines.isEmpty() ? "" : discreet.apply(String.join("\n", lines));
             var reason = OcfAgent.reason(shown.lines());

@@ -68,6 +68,15 @@ class PrintedTest {
     }
 
     @Test
+    void theDelayedOutputOfAnEarlierProcessIsNotQuoted() throws IOException {
+        printed.starts("orders", "web");
+        print("ocf-exit-reason:an old reason\n\nfci-next-process: any text\n");
+        assertThat(words()).isEmpty();
+        print("own\n");
+        assertThat(words()).isEqualTo("; last output: own");
+    }
+
+    @Test
     void whatAnOcfAgentGivesAsItsReasonIsAllThatCounts() throws IOException {
         printed.starts("orders", "web");
         print("ocf-exit-reason:no such file\nDummy: ERROR: no such file\n");

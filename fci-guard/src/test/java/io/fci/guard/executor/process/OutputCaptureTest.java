@@ -125,7 +125,7 @@ class OutputCaptureTest {
     }
 
     @Test
-    void aWaitForAStalledDiskTimesOut() throws Exception {
+    void aWaitForAStalledDiskTimesOutAndTheNextProcessIsMarked() throws Exception {
         var impatient = new OutputCapture(files, Duration.ofMillis(1), new Chores(logged::add), logged::add);
         var reported = new CompletableFuture<Boolean>();
         var disk = files;
@@ -133,8 +133,11 @@ class OutputCaptureTest {
             impatient.printBefore(WEB, "last words\n");
             impatient.afterWritten(WEB, () -> reported.complete(true));
             assertThat(reported.get(scaled(60), TimeUnit.SECONDS)).isTrue();
+            assertThat(run(impatient.open(WEB), "echo next")).isEqualTo(SUCCESS);
         }
-        Deadline.until("the output is written later", 60_000, () -> file.toFile().length() > 0);
+        var expected = "last words\n\nfci-next-process: the output above is from an earlier process\nnext\n";
+        Deadline.until("the output is written later", 60_000, () -> file.toFile().length() >= expected.length());
+        assertThat(text()).isEqualTo(expected);
     }
 
     @Test
