@@ -24,11 +24,11 @@ public final class ObedientCopies {
         if (group.spec().role().isEmpty()) {
             return Optional.empty();
         }
-        return ChildGroups.of(state, group).stream().flatMap(child -> report(group, child).stream()).findFirst()
+        return ChildGroups.of(state, group).stream().flatMap(child -> report(state, group, child).stream()).findFirst()
                 .or(() -> group.owner().flatMap(owner -> changeOfSet(state, group, owner.node())));
     }
 
-    private static Optional<Command> report(Group group, Group child) {
+    private static Optional<Command> report(State state, Group group, Group child) {
         if (GroupStates.of(child) != GroupState.ONLINE) {
             return Optional.empty();
         }
@@ -38,21 +38,24 @@ public final class ObedientCopies {
         boolean owns = group.owner().filter(owner -> owner.node().equals(node)).isPresent();
         var withoutData = last.map(CopyReport::phase).filter(each -> each != Phase.PRIMARY).orElse(Phase.EMPTY);
         var phase = owns ? Phase.PRIMARY : dataId.isEmpty() ? withoutData : Phase.STANDBY;
-        var offer = Optional.of(new CopyReport.Offer(position(group), 0)).filter(_ -> group.owner().isEmpty());
+        var current = CopyStates.report(state, group, node);
+        var offer = Optional.of(offer(group, current)).filter(_ -> group.owner().isEmpty());
+        var volume = current.map(report -> report.details().volume()).orElse(CopyReport.Volume.WORKS);
         var next = new CopyReport(child.owner().orElseThrow().epoch(),
                 child.resources().get(child.resources().firstKey()).attempt(),
                 owns ? "simulated" : "simulated after term " + group.replication().term().number(), phase, dataId,
-                offer, CopyReport.Details.NONE);
+                offer, CopyReport.Details.NONE.with(volume));
         return last.equals(Optional.of(next))
                 ? Optional.empty()
                 : Optional.of(new Command.ReportCopy(group.name(), node, next, Replication.Secret.NONE));
     }
 
-    /// In a planned change, the copies have reached the demoted primary's final position.
-    private static CopyPosition position(Group group) {
-        return group.replication().term().end()
-                .map(end -> end.isKnown() ? end.position() : new CopyPosition(end.position().term(), 0))
-                .orElse(CopyPosition.UNKNOWN);
+    /// In a planned change, a copy has reached the demoted primary's final position, unless it has offered another.
+    private static CopyReport.Offer offer(Group group, Optional<CopyReport> current) {
+        return group.replication().term().end().map(end -> {
+            var position = end.isKnown() ? end.position() : new CopyPosition(end.position().term(), 0);
+            return current.flatMap(CopyReport::offer).orElse(new CopyReport.Offer(position, 0));
+        }).orElse(new CopyReport.Offer(CopyPosition.UNKNOWN, 0));
     }
 
     private static Optional<Command> changeOfSet(State state, Group group, NodeName owner) {
