@@ -9,10 +9,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -38,6 +40,8 @@ final class ProbeListeners {
     private final Map<InetSocketAddress, TcpListener> listeners = new HashMap<>();
     /// A port that is taken is not tried again while it is wanted: its program could lose it during a restart.
     private final Map<InetSocketAddress, String> failures = new HashMap<>();
+    /// The virtual IPs whose ports are all covered. Their checks do not wait for the gate's lock.
+    private final Set<InetAddress> covered = new HashSet<>();
     private boolean running;
 
     /// @param gate covers a port on an address of the node before it accepts connections, but never that of another
@@ -80,6 +84,7 @@ final class ProbeListeners {
                 return Optional.of(describe(own, e));
             }
         }
+        covered.add(address);
         return wanted.stream().map(failures::get).filter(Objects::nonNull).findFirst()
                 .map(failure -> failure + "; the port answers only on the virtual IP until you free it and restart"
                         + " that address");
@@ -87,7 +92,7 @@ final class ProbeListeners {
 
     private void cover(InetAddress address, InetSocketAddress probe) throws IOException {
         try {
-            if (gate.isPresent()) {
+            if (gate.isPresent() && !covered.contains(address)) {
                 gate.get().coverProbe(address, probe);
             }
         } catch (IOException e) {
@@ -125,6 +130,7 @@ final class ProbeListeners {
 
     /// When this returns, the ports that only this virtual IP used refuse connections.
     synchronized void close(InetAddress address) {
+        covered.remove(address);
         var endpoints = uses.remove(address);
         if (endpoints == null) {
             return;
@@ -148,6 +154,7 @@ final class ProbeListeners {
         listeners.clear();
         failures.clear();
         uses.clear();
+        covered.clear();
         changed.wake();
     }
 

@@ -578,11 +578,12 @@ class SuspensionTest {
     @Test
     void aGroupWhoseThreadsAreExitingRebootsItsNodeOnlyWhenTheyStallUnderAQuorum() throws Exception {
         startRebootingNode();
-        guard.expire();
         machine.hung.add(ordersId);
         machine.exiting.add(ordersId);
         kill(orders);
         until("it is quiet", () -> machine.count("freezers.isQuiet") > 0);
+        // Only now, because a scan on a busy machine can miss the reaction time.
+        guard.expire();
         assertThat(machine.calls).containsSubsequence("freezers.freeze", "freezers.isFreeOfIoUring");
         long end = guard.lease.now() + 40 * SECOND;
         skipUntil(SECOND / 2, () -> guard.lease.now() >= end);

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class OutputCapture {
     static final int BYTES_PER_SOURCE = 1 << 20;
     private static final int TOTAL_BYTES = 8 << 20;
-    private static final int MAX_OVERDUE_SOURCES = 4_096;
+    private static final int MAX_UNWRITTEN_SOURCES = 4_096;
+    private static final long STALL_NANOS = 100_000_000;
+
+    private enum Wait {
+        PENDING, TIMED_OUT
+    }
 
     private final long timeoutNanos;
     private final Chores chores;
@@ -28,8 +33,8 @@ public final class OutputCapture {
     private final OutputBuffer buffer = new OutputBuffer(BYTES_PER_SOURCE, TOTAL_BYTES);
     private final OutputReader reader;
     private final OutputWriter writer;
-    /// The sources whose last exit was reported before their output was written.
-    private final Set<OutputSource> overdue = ConcurrentHashMap.newKeySet();
+    /// The sources whose last process exited with output that the daemon may not have found in the file.
+    private final Map<OutputSource, Wait> unwritten = new ConcurrentHashMap<>();
 
     /// @param timeout how long [#afterWritten] waits for the disk
     public OutputCapture(OutputFiles files, Duration timeout, Chores chores, Log log) throws SystemCallException {
@@ -61,9 +66,14 @@ public final class OutputCapture {
 
     /// The daemon attributes everything beyond the file's present end to the new process, unless it finds this line.
     private void markStart(OutputSource source) {
-        if (overdue.remove(source)) {
+        var wait = unwritten.remove(source);
+        if (wait == Wait.TIMED_OUT || (wait == Wait.PENDING && isStalled())) {
             append(source, "\n" + ToDaemon.Exited.NEXT_PROCESS + " the output above is from an earlier process\n");
         }
+    }
+
+    boolean isStalled() {
+        return writer.stalledNanos() >= STALL_NANOS;
     }
 
     private void append(OutputSource source, String text) {
@@ -73,12 +83,13 @@ public final class OutputCapture {
     /// Runs `then` once: when everything that the resource has printed so far is in its file, or after the timeout. The
     /// time for which the disk has already stalled counts. Does not block, and `then` must not block either.
     public void afterWritten(OutputSource source, Runnable then) {
+        if (unwritten.size() < MAX_UNWRITTEN_SOURCES) {
+            unwritten.putIfAbsent(source, Wait.PENDING);
+        }
         var done = new AtomicBoolean();
         Runnable giveUp = () -> {
             if (!done.getAndSet(true)) {
-                if (overdue.size() < MAX_OVERDUE_SOURCES) {
-                    overdue.add(source);
-                }
+                unwritten.replace(source, Wait.TIMED_OUT);
                 then.run();
             }
         };
@@ -90,6 +101,7 @@ public final class OutputCapture {
         var timeout = chores.after(Math.ceilDiv(leftNanos, 1_000_000), "waiting for output to be written", giveUp::run);
         reader.afterRead(source, () -> buffer.afterWritten(source, () -> {
             if (!done.getAndSet(true)) {
+                unwritten.remove(source, Wait.PENDING);
                 then.run();
             }
             timeout.cancel(false);

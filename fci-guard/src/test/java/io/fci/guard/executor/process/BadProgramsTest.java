@@ -195,7 +195,8 @@ class BadProgramsTest {
         // The blocked write succeeds, because one batch fits into the pipe.
         try (var _ = new RandomAccessFile(Files.move(output(), home.resolve("pipe")).toFile(), "rw")) {
             Deadline.until("the rest is written", 50_000,
-                    () -> Files.exists(output()) && text().endsWith("\n100000\nagain\n"));
+                    () -> Files.exists(output()) && text().endsWith(
+                            "\n100000\n\nfci-next-process: the output above is from an earlier process\nagain\n"));
         }
     }
 

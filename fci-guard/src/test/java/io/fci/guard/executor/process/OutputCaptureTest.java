@@ -87,6 +87,8 @@ class OutputCaptureTest {
             }
         }
         // The writer must not create files while the directory is removed.
+        Deadline.until("the held output is written", 60_000,
+                () -> data.resolve("output/stuck/copy.log").toFile().length() == 300_000);
         capture.flush();
     }
 
@@ -138,6 +140,19 @@ class OutputCaptureTest {
         var expected = "last words\n\nfci-next-process: the output above is from an earlier process\nnext\n";
         Deadline.until("the output is written later", 60_000, () -> file.toFile().length() >= expected.length());
         assertThat(text()).isEqualTo(expected);
+    }
+
+    @Test
+    void aRestartThatDoesNotWaitForTheExitReportIsMarkedToo() throws Exception {
+        var disk = files;
+        synchronized (disk) {
+            capture.printBefore(WEB, "killed\n");
+            capture.afterWritten(WEB, () -> {});
+            Deadline.until("the write stalls", 60_000, capture::isStalled);
+            run("echo next");
+        }
+        capture.flush();
+        assertThat(text()).startsWith("killed\n\nfci-next-process:").endsWith("process\nnext\n");
     }
 
     @Test
