@@ -169,6 +169,7 @@ public final class FakeCluster implements AutoCloseable {
     public volatile Optional<StatusRuntimeException> refusalUntilLocalRead = Optional.empty();
     /// If set, everything but local reads ends as if no answer had come in time.
     volatile boolean tooSlow;
+    volatile Runnable onLocalRead = () -> {};
     /// Until then even local reads are refused, as by a node that has not yet read its users from a quorum.
     volatile Instant startingUntil = Instant.MIN;
 
@@ -354,6 +355,7 @@ public final class FakeCluster implements AutoCloseable {
         }
         if (local) {
             refusalUntilLocalRead = Optional.empty();
+            onLocalRead.run();
         }
         var error = refusal.or(() -> refusalUntilLocalRead);
         if (error.isPresent() && !local) {

@@ -82,6 +82,20 @@ class TimeoutTest {
 
     @Test
     @Tag("thorough")
+    void aPartitionedNodeDoesNotHideAQuorumThatAnswersSlowly() throws IOException {
+        try (var partitioned = new FakeCluster()) {
+            partitioned.health = Optional.of(SUSPENDED);
+            partitioned.refusal = Optional
+                    .of(FakeCluster.refusal(Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_QUORUM, "alone"));
+            cluster.tooSlow = true;
+            partitioned.onLocalRead = () -> cluster.tooSlow = false;
+            assertThat(fci("status --timeout 1m -e " + partitioned.endpoint())).as("%s", err).isZero();
+            assertThat(out.toString()).doesNotContain("NO QUORUM");
+        }
+    }
+
+    @Test
+    @Tag("thorough")
     void withoutAQuorumStatusAsksThePreferredNodeForItsSuspension() throws IOException {
         try (var own = new FakeCluster()) {
             own.health = Optional.of(SUSPENDED);

@@ -56,8 +56,8 @@ public final class StatusCommand implements Callable<Integer> {
     private boolean synced;
     /// What the requests have used of the timeout. The time to open a client does not count.
     private Duration spent = Duration.ZERO;
-    /// The local state that the first attempt read while it waited for a leader.
-    private Optional<StatusScreen> slowLeader = Optional.empty();
+    /// The local state that the first attempt read, although a quorum may still answer.
+    private Optional<StatusScreen> unconfirmed = Optional.empty();
 
     @Mixin
     private ConnectionOptions connection = new ConnectionOptions();
@@ -106,7 +106,7 @@ public final class StatusCommand implements Callable<Integer> {
     private int run() {
         boolean hurried = connection.requestTimeout().compareTo(PATIENCE) > 0;
         var budget = hurried ? PATIENCE : connection.requestTimeout();
-        slowLeader = Optional.empty();
+        unconfirmed = Optional.empty();
         try (var client = connection.open(budget)) {
             return watch ? watch(client) : once(client, hurried);
         } catch (UnavailableException e) {
@@ -114,12 +114,12 @@ public final class StatusCommand implements Callable<Integer> {
                 throw e;
             }
             // Even the local read was refused, and the node's certificate avoids that wait.
-            return slowLeader.isEmpty() && e.reasonIsQuorum() && connection.switchToNode() ? run() : retry(e);
+            return unconfirmed.isEmpty() && e.reasonIsQuorum() && connection.switchToNode() ? run() : retry(e);
         }
     }
 
     private boolean deservesMoreTime(UnavailableException e) {
-        return e.reason() == ErrorReason.ERROR_REASON_NO_LEADER || UnavailableText.timedOut(e)
+        return unconfirmed.isPresent() || e.reason() == ErrorReason.ERROR_REASON_NO_LEADER || UnavailableText.timedOut(e)
                 || (connection.hasTimeout() && !e.reasonIsQuorum());
     }
 
@@ -129,12 +129,12 @@ public final class StatusCommand implements Callable<Integer> {
 
     private int retry(UnavailableException first) {
         if (remaining().compareTo(MIN_RETRY_TIME) < 0) {
-            return showUnconfirmed(slowLeader.orElseThrow(() -> first), first);
+            return showUnconfirmed(unconfirmed.orElseThrow(() -> first), first);
         }
         try (var client = connection.open(remaining())) {
             return once(client, false);
         } catch (UnavailableException e) {
-            return showUnconfirmed(slowLeader.orElseThrow(() -> e), first);
+            return showUnconfirmed(unconfirmed.orElseThrow(() -> e), first);
         }
     }
 
@@ -146,22 +146,31 @@ public final class StatusCommand implements Callable<Integer> {
         try {
             return show(timedRead(client, Consistency.CONSISTENCY_LINEARIZABLE, true), ExitCode.OK);
         } catch (UnavailableException e) {
-            if (!e.reasonIsQuorum()) {
-                // A busy node may not manage to say in time that it has no quorum.
-                if (!UnavailableText.timedOut(e) || remaining().compareTo(MIN_RETRY_TIME) < 0) {
-                    throw e;
-                }
-                var known = lastKnown(Collections.min(List.of(PATIENCE, remaining())));
-                return showUnconfirmed(Optional.of(known).filter(StatusCommand::isCutOff).orElseThrow(() -> e), e);
-            }
-            var known = lastKnown(hurried ? PATIENCE : lastResortBudget());
+            var reachability = connection.reachability();
+            var known = e.reasonIsQuorum() ? lastKnown(hurried ? PATIENCE : lastResortBudget()) : ofCutOffNode(e);
             // A leader that is slow for a moment has not lost its quorum.
-            if (hurried && e.reason() == ErrorReason.ERROR_REASON_NO_LEADER && !known.header().getLeader().isEmpty()) {
-                slowLeader = Optional.of(known);
+            boolean slow = e.reason() == ErrorReason.ERROR_REASON_NO_LEADER && !known.header().getLeader().isEmpty();
+            if (hurried && (slow || othersMayHaveQuorum(e, reachability.get()))) {
+                unconfirmed = Optional.of(known);
                 throw e;
             }
             return showUnconfirmed(known, e);
         }
+    }
+
+    /// A busy node may not manage to say in time that it has no quorum.
+    private StatusScreen ofCutOffNode(UnavailableException e) {
+        if (!UnavailableText.timedOut(e) || remaining().compareTo(MIN_RETRY_TIME) < 0) {
+            throw e;
+        }
+        var known = lastKnown(Collections.min(List.of(PATIENCE, remaining())));
+        return Optional.of(known).filter(StatusCommand::isCutOff).orElseThrow(() -> e);
+    }
+
+    /// A partitioned node uses up most of the short limit, and the others may need more than the rest.
+    private static boolean othersMayHaveQuorum(UnavailableException e, ConnectionOptions.Reachability nodes) {
+        long partitioned = Math.max(1, UnavailableText.nodesWithoutQuorum(e));
+        return nodes.connected() > partitioned && 2 * partitioned <= nodes.endpoints();
     }
 
     /// The timeout may be used up by then, but the last known state is worth a short wait.

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -61,6 +62,16 @@ public final class ConnectionOptions {
     private static final Duration SHORT_BUDGET = Duration.ofSeconds(3);
     private static final int SHORT_ATTEMPTS = 3;
 
+    private ConnectionWarmUp warmUp = new ConnectionWarmUp();
+
+    /// @param connected how many of the endpoints have completed a handshake
+    public record Reachability(long endpoints, long connected) {}
+
+    /// Observes the client that was opened last, for as long as it is open.
+    public Supplier<Reachability> reachability() {
+        return warmUp::reachability;
+    }
+
     public boolean hasTimeout() {
         return timeout.isPresent();
     }
@@ -92,7 +103,7 @@ public final class ConnectionOptions {
         var asked = given.isEmpty()
                 ? OwnCluster.in(CONFIGURATION).map(OwnCluster::endpoints).orElse(List.of("127.0.0.1:7400"))
                 : given;
-        var warmUp = new ConnectionWarmUp();
+        warmUp = new ConnectionWarmUp();
         var builder = NettyChannels.clientBuilder().channelFactory(warmUp).endpoints(asked.toArray(String[]::new))
                 .budget(budget);
         if (budget.compareTo(DEFAULT_BUDGET) > 0) {

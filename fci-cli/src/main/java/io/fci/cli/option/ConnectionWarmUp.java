@@ -31,6 +31,11 @@ final class ConnectionWarmUp implements ChannelFactory {
         return new RecordingBuilder(NettyChannels.newBuilder(host, port, credentials));
     }
 
+    ConnectionOptions.Reachability reachability() {
+        return new ConnectionOptions.Reachability(channels.size(),
+                channels.stream().filter(channel -> channel.getState(false) == ConnectivityState.READY).count());
+    }
+
     /// Returns when a node is connected, when all have failed, or at a limit. Call it once the client is built.
     ///
     /// @param budget of a request; silent nodes add at most a third of it

@@ -34,6 +34,11 @@ public final class UnavailableText {
                 .collect(Collectors.joining("; ", "no node could answer: ", " (" + TIMEOUT_ADVICE + ")"));
     }
 
+    /// How many nodes have said that they reach no quorum.
+    public static long nodesWithoutQuorum(UnavailableException error) {
+        return endpoints(error).stream().filter(each -> each.reason() == ErrorReason.ERROR_REASON_NO_QUORUM).count();
+    }
+
     private static List<UnavailableException> endpoints(UnavailableException error) {
         return Stream.of(error.getSuppressed()).filter(UnavailableException.class::isInstance)
                 .map(UnavailableException.class::cast).toList();
@@ -44,7 +49,7 @@ public final class UnavailableText {
     public static String of(UnavailableException error, CommandSpec command, BooleanSupplier hasLostQuorum,
             boolean unconfigured) {
         var endpoints = endpoints(error);
-        boolean noQuorum = endpoints.stream().anyMatch(each -> each.reason() == ErrorReason.ERROR_REASON_NO_QUORUM)
+        boolean noQuorum = nodesWithoutQuorum(error) > 0
                 || (error instanceof MaybeDoneException && !endpoints.isEmpty() && hasLostQuorum.getAsBoolean());
         if (!noQuorum && (endpoints.isEmpty() || !(error instanceof MaybeDoneException))) {
             return brief(error) + (unconfigured && !error.reasonIsQuorum() ? SETUP_ADVICE : "");
