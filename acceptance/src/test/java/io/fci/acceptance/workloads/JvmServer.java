@@ -35,8 +35,9 @@ final class JvmServer {
             int worker = i;
             Thread.ofPlatform().daemon().start(() -> work(results, worker));
         }
-        Thread.ofPlatform().daemon().start(() -> serve(listener, (owner + " " + group + "\n").getBytes(UTF_8)));
-        keepDiary(arguments[0], " beat " + group + " " + owner + " " + ProcessHandle.current().pid() + "\n");
+        var server = Thread.ofPlatform().daemon()
+                .unstarted(() -> serve(listener, (owner + " " + group + "\n").getBytes(UTF_8)));
+        keepDiary(arguments[0], " beat " + group + " " + owner + " " + ProcessHandle.current().pid() + "\n", server);
     }
 
     private static void work(AtomicReferenceArray<byte[]> results, int worker) {
@@ -58,8 +59,10 @@ final class JvmServer {
     }
 
     /// The other witnesses use the boot clock, for which Java has no method.
+    ///
+    /// @param server starts after the first entry, so that the diary covers every answer
     @SuppressWarnings("restricted")
-    private static void keepDiary(String path, String beat) throws Throwable {
+    private static void keepDiary(String path, String beat, Thread server) throws Throwable {
         var linker = Linker.nativeLinker();
         var clockGettime = linker.downcallHandle(linker.defaultLookup().findOrThrow("clock_gettime"),
                 FunctionDescriptor.ofVoid(JAVA_INT, ADDRESS));
@@ -69,6 +72,9 @@ final class JvmServer {
                 clockGettime.invokeExact(CLOCK_BOOTTIME, time);
                 long nanos = time.getAtIndex(JAVA_LONG, 0) * 1_000_000_000 + time.getAtIndex(JAVA_LONG, 1);
                 diary.write((nanos + beat).getBytes(UTF_8));
+                if (server.getState() == Thread.State.NEW) {
+                    server.start();
+                }
                 LockSupport.parkNanos(BEAT.toNanos());
             }
         }
