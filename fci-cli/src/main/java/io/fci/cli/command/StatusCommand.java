@@ -119,8 +119,8 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private boolean deservesMoreTime(UnavailableException e) {
-        return unconfirmed.isPresent() || e.reason() == ErrorReason.ERROR_REASON_NO_LEADER || UnavailableText.timedOut(e)
-                || (connection.hasTimeout() && !e.reasonIsQuorum());
+        return unconfirmed.isPresent() || e.reason() == ErrorReason.ERROR_REASON_NO_LEADER
+                || UnavailableText.timedOut(e) || (connection.hasTimeout() && !e.reasonIsQuorum());
     }
 
     private Duration remaining() {
