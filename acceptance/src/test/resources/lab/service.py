@@ -1,16 +1,19 @@
 """A service that keeps a diary of when it was alive, so that a test can tell from the diary alone whether two of them ever were.
 
-Usage: service.py DIARY PORT [--exit-after SECONDS] [--child]
+Usage: service.py DIARY PORT [--exit-after SECONDS] [--child] [--memory MEGABYTES] [--workers COUNT]
 
 Every line of the diary is one atomic append: "<CLOCK_BOOTTIME ns> <word> <group> <node> <epoch> <pid>". The first word is "start", then
 "beat" every few milliseconds, and "term" when it is asked to end. Each connection is answered with "<node> <epoch> <pid>" and closed.
 With --child, a grandchild in a session of its own keeps the diary too, under the name <group>-child.
+With --memory, it fills that much memory while it already serves. With --workers, that many children never sleep.
 """
+import mmap
 import os
 import select
 import signal
 import socket
 import sys
+import threading
 import time
 
 BEAT_SECONDS = 0.005
@@ -43,11 +46,36 @@ def grandchild(path):
         diary.write("beat")
 
 
+def hold_memory(megabytes: int) -> None:
+    # Separate small mappings keep each call short, and get no huge pages, which the kernel would release at once.
+    blocks = []
+    for _ in range(megabytes):
+        blocks.append(mmap.mmap(-1, 1 << 20, flags=mmap.MAP_PRIVATE | mmap.MAP_POPULATE))
+    threading.Event().wait()
+
+
+def start_workers(count: int) -> None:
+    # The workers wait until the pipe closes, or the first ones would leave no CPU time for forking the others.
+    barrier, release = os.pipe()
+    for _ in range(count):
+        if os.fork() == 0:
+            os.close(release)
+            os.read(barrier, 1)
+            while True:
+                pass
+    os.close(barrier)
+    os.close(release)
+
+
 def main():
     path, port = sys.argv[1], int(sys.argv[2])
     lives_until = time.monotonic() + float(argument("--exit-after") or "1e9")
     if "--child" in sys.argv:
         grandchild(path)
+    if "--workers" in sys.argv:
+        start_workers(int(argument("--workers")))
+    if "--memory" in sys.argv:
+        threading.Thread(target=hold_memory, args=[int(argument("--memory"))], daemon=True).start()
     diary = Diary(path, os.environ["FCI_GROUP"])
     diary.write("start")
 

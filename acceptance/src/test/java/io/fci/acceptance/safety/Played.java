@@ -38,7 +38,7 @@ final class Played implements AutoCloseable {
         } catch (Throwable e) {
             table.failed(one.name(), e);
             System.out.println("SAFETY " + one.name() + " failed; again: ./scripts/dev acceptance safety --seed " + seed
-                    + " --case " + one.name() + "; recordings in "
+                    + " --case " + one.name() + ServiceSize.selected().option() + "; recordings in "
                     + recordings.resolve("" + seed).resolve(one.name()));
             close();
             throw e;

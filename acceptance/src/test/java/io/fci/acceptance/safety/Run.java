@@ -44,7 +44,7 @@ final class Run implements AutoCloseable {
             System.out.println(
                     "SAFETY seed " + seed + ": nodes " + plan.nodes() + ", network " + plan.net() + ".0/24, zone "
                             + plan.zone() + ", group " + group);
-            instance = Instance.create(lab, group, host, "--ip6", six + "/64");
+            instance = Instance.create(lab, group, host, ServiceSize.selected().arguments(), "--ip6", six + "/64");
             addresses = List.of(instance.address(), six);
         } catch (Throwable e) {
             lab.close();
@@ -59,6 +59,7 @@ final class Run implements AutoCloseable {
     /// Plays it, mends everything, and judges.
     Table.Result play(Case played) throws Exception {
         var seen = arrange(played.owner());
+        ServiceSize.selected().awaitOn(seen.group(instance.group()).orElseThrow().owner(), instance.group());
         var directory = recordings.resolve(played.name());
         try (var witnesses = new Witnesses(instance, addresses, hardwareAddresses(), directory)) {
             var scene = new Scene(instance, witnesses, seen, new Random(seed + played.name().hashCode()));

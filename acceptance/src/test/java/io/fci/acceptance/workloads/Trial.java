@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// A cluster with one service, on which events are measured one after the other.
 final class Trial implements AutoCloseable {
@@ -30,9 +31,15 @@ final class Trial implements AutoCloseable {
     private final Workload workload;
 
     Trial(Service service) {
+        this(service, _ -> {});
+    }
+
+    /// @param configure changes the default settings before the service is created
+    Trial(Service service, Consumer<Lab> configure) {
         this.service = service;
         lab = Lab.up(Plan.DEFAULT.withDisks());
         try {
+            configure.accept(lab);
             workload = service.on(lab);
             workload.create();
         } catch (Throwable e) {
