@@ -54,8 +54,8 @@ def hold_memory(megabytes: int) -> None:
     threading.Event().wait()
 
 
-def start_workers(count: int) -> None:
-    # The workers wait until the pipe closes, or the first ones would leave no CPU time for forking the others.
+def start_workers(count: int) -> int:
+    """They wait until the returned descriptor is closed, or they would leave no CPU time for the service's start."""
     barrier, release = os.pipe()
     for _ in range(count):
         if os.fork() == 0:
@@ -64,7 +64,7 @@ def start_workers(count: int) -> None:
             while True:
                 pass
     os.close(barrier)
-    os.close(release)
+    return release
 
 
 def main():
@@ -72,8 +72,7 @@ def main():
     lives_until = time.monotonic() + float(argument("--exit-after") or "1e9")
     if "--child" in sys.argv:
         grandchild(path)
-    if "--workers" in sys.argv:
-        start_workers(int(argument("--workers")))
+    release_workers = start_workers(int(argument("--workers") or "0"))
     if "--memory" in sys.argv:
         threading.Thread(target=hold_memory, args=[int(argument("--memory"))], daemon=True).start()
     diary = Diary(path, os.environ["FCI_GROUP"])
@@ -89,6 +88,7 @@ def main():
     listener.bind((os.environ["FCI_ADDRESSES"].replace(",", " ").split()[0].split("/")[0], port))
     listener.listen(64)
     answer = f"{os.environ['FCI_NODE']} {os.environ['FCI_EPOCH']} {os.getpid()}\n".encode()
+    os.close(release_workers)
     while time.monotonic() < lives_until:
         ready, _, _ = select.select([listener], [], [], BEAT_SECONDS)
         diary.write("beat")
