@@ -28,7 +28,7 @@ final class CopyRunner {
     CopyRunner(Path socket, LongSupplier monotonicNanos) {
         this.monotonicNanos = monotonicNanos;
         link = new DaemonLink(socket, wakeUp::release);
-        probe = new VolumeProbe(() -> seen.volume, seen.status(), link::send);
+        probe = new VolumeProbe(seen, link::send);
     }
 
     /// From any thread.

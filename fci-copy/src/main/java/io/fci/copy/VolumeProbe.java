@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.CopyReport.Volume;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /// Syncs a file on the data volume every second, and adds the result to each status. A stalled volume may block the
 /// driver too, so the probe then repeats the last status itself. Thread-safe.
@@ -26,7 +26,7 @@ final class VolumeProbe {
     private static final int SILENT_TICKS = 2;
     private static final String SILENT = "its driver waits for the data volume";
 
-    private final Supplier<Optional<Path>> directory;
+    private final CopyObservation seen;
     private final Consumer<CopyStatus> daemon;
     private CopyStatus last;
     private boolean syncing;
@@ -35,16 +35,16 @@ final class VolumeProbe {
     private int syncingTicks;
     private int silentTicks;
 
-    VolumeProbe(Supplier<Optional<Path>> directory, CopyStatus first, Consumer<CopyStatus> daemon) {
-        this.directory = directory;
-        this.last = first;
+    VolumeProbe(CopyObservation seen, Consumer<CopyStatus> daemon) {
+        this.seen = seen;
+        this.last = seen.status();
         this.daemon = daemon;
     }
 
     void start() {
         Thread.ofPlatform().daemon().name("volume-probe").start(() -> {
             while (true) {
-                directory.get().ifPresent(this::probe);
+                seen.volume.ifPresent(this::probe);
                 pause(INTERVAL_MILLIS);
             }
         });
@@ -65,7 +65,7 @@ final class VolumeProbe {
     private void probe(Path place) {
         setSyncing(true);
         try (var file = FileChannel.open(place.resolve("fci.probe"), CREATE, WRITE, DELETE_ON_CLOSE)) {
-            while (directory.get().equals(Optional.of(place))) {
+            while (seen.volume.equals(Optional.of(place))) {
                 setSyncing(true);
                 file.write(ByteBuffer.allocate(1), 0);
                 file.force(false);
@@ -98,7 +98,8 @@ final class VolumeProbe {
     private synchronized void tick() {
         syncingTicks = syncing ? Math.min(syncingTicks + 1, STALLED_TICKS) : 0;
         silentTicks = Math.min(silentTicks + 1, SILENT_TICKS);
-        if (volume() == Volume.STALLED && silentTicks == SILENT_TICKS) {
+        seen.volumeStalled = volume() == Volume.STALLED;
+        if (seen.volumeStalled && silentTicks == SILENT_TICKS) {
             daemon.accept(withVolume(last.trouble().isEmpty() ? SILENT : last.trouble()));
         }
     }

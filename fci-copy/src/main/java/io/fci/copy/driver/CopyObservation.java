@@ -31,6 +31,8 @@ public final class CopyObservation {
     public boolean catchingUp;
     /// A directory on the data volume in which the copy may create a file. Also read by the probe's thread.
     public volatile Optional<Path> volume = Optional.empty();
+    /// Written by the probe's thread. A server that makes no progress meanwhile is not damaged.
+    public volatile boolean volumeStalled;
     /// Becomes known together with the new run of a demotion, so that the log cannot choose a successor without it.
     public Optional<FinalPosition> end = Optional.empty();
     public Optional<CopyStatus.Primary> primary = Optional.empty();

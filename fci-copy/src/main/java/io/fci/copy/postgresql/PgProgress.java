@@ -25,19 +25,19 @@ final class PgProgress {
     /// @param reads its line about the bytes that it has read from the disk
     private record Sample(String segment, String reads, long cpuMillis) {}
 
-    /// For how long the replay has done nothing.
-    long stalledMillis(PgServer server, long now) {
+    /// For how long the replay has done nothing although the volume works.
+    long stalledMillis(PgDriver driver, long now) {
         if (began < 0) {
             began = now;
             lookedAt = now;
             movedAt = now;
         }
         if (now - lookedAt >= LOOK_MILLIS) {
-            var next = server.process.handle().children().flatMap(child -> sample(child).stream()).findFirst();
+            var next = driver.server().process.handle().children().flatMap(child -> sample(child).stream()).findFirst();
             boolean same = next.isPresent() && last.filter(old -> old.segment().equals(next.get().segment())
                     && old.reads().equals(next.get().reads())
                     && next.get().cpuMillis() - old.cpuMillis() < BUSY_CPU_MILLIS).isPresent();
-            movedAt = same ? movedAt : now;
+            movedAt = same && !driver.seen.volumeStalled ? movedAt : now;
             lookedAt = now;
             last = next;
         }

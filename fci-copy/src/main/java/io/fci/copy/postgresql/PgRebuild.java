@@ -153,7 +153,7 @@ final class PgRebuild implements PgStage {
             if (!goal.task().equals(primary)) {
                 return driver.shutDown(0, now, driver::open);
             }
-            if (!server.process.isAlive() || progress.stalledMillis(server, now) >= STALL_MILLIS) {
+            if (!server.process.isAlive() || progress.stalledMillis(driver, now) >= STALL_MILLIS) {
                 failed("the rebuilt copy " + (server.process.isAlive() ? "makes no progress" : "does not start")
                         + "; see its log", now);
                 return driver.shutDown(0, now, PgRebuild.this);

@@ -39,6 +39,8 @@ final class PgStandby implements PgStage {
     private long furthest;
     /// Since when the primary has answered that it is ahead.
     private long behindSince = NEVER;
+    /// The receiver at that time.
+    private String behindReceiver = "";
     private long askedAt = Long.MIN_VALUE / 2;
     private String problem = "";
 
@@ -193,10 +195,10 @@ final class PgStandby implements PgStage {
             unblockReplay(now);
         }
         // A working primary commits every two seconds.
-        if (now - Math.max(streamedAt,
-                replayedAt) < (row.receiver().isEmpty() ? DIAGNOSIS_MILLIS : 2 * DIAGNOSIS_MILLIS) || row.paused()) {
+        long quietMillis = row.receiver().isEmpty() ? DIAGNOSIS_MILLIS : 2 * DIAGNOSIS_MILLIS;
+        if (now - Math.max(streamedAt, replayedAt) < quietMillis || row.paused() || seen.volumeStalled) {
             leave();
-            problem = "";
+            problem = seen.volumeStalled ? "it waits for its data volume" : "";
             behindSince = NEVER;
             return CopyDriver.IDLE_MILLIS;
         }
@@ -209,9 +211,16 @@ final class PgStandby implements PgStage {
         if (answer.isEmpty()) {
             return CopyDriver.IDLE_MILLIS;
         }
+        behindReceiver = behindSince == NEVER ? row.receiver() : behindReceiver;
         behindSince = answer.get().equals("behind") ? Math.min(behindSince, now) : NEVER;
         problem = behindSince == NEVER ? "" : "it reaches the primary but does not stream from it; see its log";
-        if (answer.get().equals("gone") || behindSince <= now - STUCK_MILLIS) {
+        boolean stuck = behindSince <= now - STUCK_MILLIS;
+        // The replay replaces the receiver after each damaged record, so one that stays is no reason for a clone.
+        if (stuck && !row.receiver().isEmpty() && row.receiver().equals(behindReceiver)) {
+            System.err.println("fci-copy: the WAL receiver makes no progress; restarting the server");
+            return driver.shutDown(0, now, driver::open);
+        }
+        if (answer.get().equals("gone") || stuck) {
             System.err.println("fci-copy: " + (behindSince == NEVER
                     ? "the primary no longer has the WAL that this copy needs"
                     : "this copy makes no progress"));

@@ -45,7 +45,7 @@ final class PgStartup implements PgStage {
                     && !rejected.isAuthentication()) {
                 throw e;
             }
-            return progress.stalledMillis(server, now) >= STALL_MILLIS
+            return progress.stalledMillis(driver, now) >= STALL_MILLIS
                     ? withoutConnection(goal, now)
                     : progress.pause(now);
         }
