@@ -126,7 +126,11 @@ public final class SetPlanner {
     private boolean mayJoin(State state, Group group, NodeName node, boolean blocked, long now) {
         long flushed = CopyStates.report(state, group, node).map(report -> flushed(report.dataId())).orElse(-1L);
         var holdDown = holdDowns.get(node);
-        return flushed >= 0 && (blocked || (status.orElseThrow().position().offset() - flushed < MAX_JOIN_LAG_BYTES
-                && (holdDown == null || (now >= holdDown.until() && flushed >= holdDown.offset()))));
+        // Even waiting commits gain nothing from a copy that is still where it was dropped.
+        if (flushed < (holdDown == null ? 0 : holdDown.offset())) {
+            return false;
+        }
+        return blocked || (status.orElseThrow().position().offset() - flushed < MAX_JOIN_LAG_BYTES
+                && (holdDown == null || now >= holdDown.until()));
     }
 }

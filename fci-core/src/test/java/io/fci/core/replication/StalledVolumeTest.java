@@ -6,15 +6,22 @@ import static io.fci.core.replication.ToyCluster.C;
 import static io.fci.core.replication.ToyCluster.DB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.core.command.Command;
 import io.fci.core.explain.CopySummary;
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
 import io.fci.core.state.CopyReport.Volume;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Replication;
 import io.fci.core.status.CopyStates;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -85,6 +92,44 @@ class StalledVolumeTest {
         create(OptionalInt.of(3), false);
         stall(60, A);
         assertThat(killed).isEmpty();
+    }
+
+    @Test
+    void aDroppedStandbyRejoinsOnlyAfterProgressEvenWhileCommitsWait() {
+        create(OptionalInt.empty(), false);
+        var own = cluster.hosts.get(A).copy.status();
+        var followers = new TreeMap<>(own.primary().orElseThrow().followers());
+        var ids = cluster.db().replication().members();
+        long offset = own.position().offset() + 1_000;
+        var sets = waitForCommits(own, offset, followers);
+        assertThat(sets).singleElement().matches(set -> set.size() == 2);
+
+        var dropped = sets.getFirst().contains(B) ? C : B;
+        followers.put(ids.get(dropped), new CopyStatus.Follower(offset, offset));
+        assertThat(waitForCommits(own, offset, followers)).first().matches(set -> set.contains(dropped));
+    }
+
+    /// @return the sets that the primary has proposed in five seconds
+    private List<Set<NodeName>> waitForCommits(CopyStatus own, long offset,
+            SortedMap<String, CopyStatus.Follower> followers) {
+        var sets = new ArrayList<Set<NodeName>>();
+        var primary = own.primary().orElseThrow();
+        for (int step = 0; step < 25; step++) {
+            cluster.now += 200;
+            supervisors.get(A).observe(cluster.db(),
+                    new CopyStatus(own.run(), own.phase(), own.dataId(),
+                            new CopyPosition(own.position().term(), offset),
+                            own.offer(), "", new CopyReport.Details(own.details().port(), 0, true, "", ""),
+                            Optional.of(new CopyStatus.Primary(primary.epoch(), primary.fork(),
+                                    cluster.db().replication().version(), true, false, false, followers))),
+                    cluster.now);
+            if (supervisors.get(A).changeOfSet(cluster.state, cluster.db(), cluster.now)
+                    .orElse(null) instanceof Command.SetCopies change) {
+                cluster.apply(change);
+                sets.add(cluster.db().replication().members().keySet());
+            }
+        }
+        return sets;
     }
 
     @Test
