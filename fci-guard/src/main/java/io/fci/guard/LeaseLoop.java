@@ -13,6 +13,7 @@ import io.fci.guard.lease.OverdueHolders;
 import io.fci.guard.lease.Vitals;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.log.Log;
+import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.Datagram;
 import io.fci.guard.protocol.GuardRoster;
 import io.fci.guard.protocol.LeaseHealth;
@@ -92,6 +93,11 @@ final class LeaseLoop {
             @Override
             public int count() {
                 return groups.count();
+            }
+
+            @Override
+            public Map<Claim, Integer> largeGroups() {
+                return groups.largeGroups();
             }
 
             @Override

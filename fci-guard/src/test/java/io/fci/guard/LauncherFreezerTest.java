@@ -12,22 +12,36 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The launcher with real cgroups. The test plays the guard: it writes the lines and the guard's files, and never freezes.
 @Tag("thorough")
 class LauncherFreezerTest {
     private static final long HOUR = 360_000;
 
-    @TempDir
+    /// The launcher delays the kill of an adopted cgroup only if its files are in memory.
+    @TempDir(factory = InMemory.class)
     Path home;
     private Process launcher;
     private Path cgroup;
+
+    static final class InMemory implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test) throws IOException {
+            return Files.createTempDirectory(Path.of("/dev/shm"), "fci-launcher");
+        }
+    }
 
     @BeforeEach
     void start() throws Exception {
@@ -111,6 +125,42 @@ class LauncherFreezerTest {
         assertThat(uptime()).isGreaterThanOrEqualTo(woke + 150);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "V"})
+    void aListedScopeIsFrozenAtTheDeadlineAndKilledAtTheEscalation(String verified) throws Exception {
+        var orders = group("orders", "0 lease 41");
+        var listed = scope(41);
+        var unlisted = scope(4);
+        try {
+            long now = uptime();
+            send("D %d %d %d 100%s".formatted(now, now, now + HOUR, verified));
+            assertThat(unlisted.waitFor(scaled(10), TimeUnit.SECONDS)).isTrue();
+            assertThat(home.resolve("adopted/41/cgroup.freeze")).hasContent("1");
+            assertThat(home.resolve("killed/orders.7")).exists();
+            assertThat(List.of(orders, listed)).allMatch(Process::isAlive);
+
+            send("D " + (uptime() + HOUR));
+            Deadline.until("the node is thawed", 10_000, () -> !frozen());
+            now = uptime();
+            send("D %d %d %d 20%s".formatted(now, now, now + 20, verified));
+            assertThat(listed.waitFor(scaled(10), TimeUnit.SECONDS)).isTrue();
+            assertThat(orders.waitFor(scaled(10), TimeUnit.SECONDS)).isTrue();
+        } finally {
+            listed.destroyForcibly().waitFor();
+            unlisted.destroyForcibly().waitFor();
+            for (var id : List.of("41", "4")) {
+                var scope = Files.readSymbolicLink(home.resolve("adopted/" + id));
+                Deadline.until("it is removed", 10_000, scope.toFile()::delete);
+            }
+        }
+    }
+
+    private Process scope(int id) throws Exception {
+        var scope = Files.createDirectory(cgroup.resolveSibling(id + ".scope"));
+        Files.createSymbolicLink(Files.createDirectories(home.resolve("adopted")).resolve("" + id), scope);
+        return sleepIn(scope);
+    }
+
     @Test
     void theAddressesGoEvenIfTheGuardHangsAfterItsVerification() throws Exception {
         var address = "127.201.77.9";
@@ -129,13 +179,16 @@ class LauncherFreezerTest {
 
     /// @param terms the content of the guard's file for the group; empty: it cannot be suspended
     private Process group(String name, String terms) throws Exception {
-        var place = cgroup.resolve(name + ".7");
-        var process = new ProcessBuilder("sleep", "1000").start();
-        Deadline.until("it runs", 10_000, () -> GuardNode.became(process.pid(), "sleep"));
         if (!terms.isEmpty()) {
             Files.writeString(home.resolve("suspendable/" + name + ".7"), terms + "\n");
         }
-        Files.writeString(Files.createDirectory(place).resolve("cgroup.procs"), Long.toString(process.pid()));
+        return sleepIn(Files.createDirectory(cgroup.resolve(name + ".7")));
+    }
+
+    private static Process sleepIn(Path place) throws Exception {
+        var process = new ProcessBuilder("sleep", "1000").start();
+        Deadline.until("it runs", 10_000, () -> GuardNode.became(process.pid(), "sleep"));
+        Files.writeString(place.resolve("cgroup.procs"), Long.toString(process.pid()));
         return process;
     }
 

@@ -18,9 +18,12 @@ import io.fci.guard.lease.MachineEvent;
 import io.fci.guard.lease.OpenGroup;
 import io.fci.guard.lease.OpenGroups;
 import io.fci.guard.log.Level;
+import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupStopReason;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Performs each [MachineEffect] with the real [FreezeControl] and [GroupStops]. It stands in for the parts of the
@@ -28,6 +31,7 @@ import java.util.Optional;
 /// and `KillReports`.
 final class SuspensionTwin implements OpenGroups, GroupStops.Listener {
     private static final long RETRY = 2 * Timeline.MILLI;
+    private static final int LARGE_THREADS = 100;
 
     private record Restore(long suspension, Authorization authorization) {}
 
@@ -74,6 +78,18 @@ final class SuspensionTwin implements OpenGroups, GroupStops.Listener {
         long incarnation = authority.lease().state().incarnation();
         return authority.epochs().all().stream().filter(open -> open.incarnation() >= incarnation).map(this::describe)
                 .toList();
+    }
+
+    /// Threads are not modelled, so every other epoch counts as large.
+    @Override
+    public Map<Claim, Integer> largeGroups() {
+        var large = new HashMap<Claim, Integer>();
+        for (var open : authority.epochs().all()) {
+            if (supportsSuspension() && open.terms().needsOnlyQuiet() && open.id().epoch() % 2 == 0) {
+                large.put(open.claim(), LARGE_THREADS);
+            }
+        }
+        return large;
     }
 
     private OpenGroup describe(OpenEpoch open) {

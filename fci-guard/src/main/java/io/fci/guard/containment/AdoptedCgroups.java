@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// Cgroups outside FCI's own that belong to one resource, such as that of a container. Each has a symbolic link in
 /// the run directory, through which the launcher kills it when the guard is dead or hangs. Reading needs no lock.
@@ -14,16 +15,42 @@ final class AdoptedCgroups {
     private final Path directory;
     private final Map<Path, Adopted> all = new ConcurrentHashMap<>();
 
-    record Adopted(Path cgroup, long id, OriginCgroup origin) {
+    enum State {
+        RUNNING, FROZEN, KILLED
+    }
+
+    record Adopted(Path cgroup, long id, OriginCgroup origin, AtomicReference<State> state) {
+        Adopted(Path cgroup, long id, OriginCgroup origin) {
+            this(cgroup, id, origin, new AtomicReference<>(State.RUNNING));
+        }
+
         /// False if the cgroup was removed, even if its name is in use again.
         boolean exists() throws IOException {
             return Cgroups.id(cgroup) == id;
         }
 
-        void kill() throws IOException {
+        void freeze() throws IOException {
             if (exists()) {
-                Cgroups.kill(cgroup);
+                state.set(State.FROZEN);
+                Cgroups.setFrozen(cgroup, true);
             }
+        }
+
+        boolean awaitsKill() {
+            return state.get() == State.FROZEN;
+        }
+
+        void kill() throws IOException {
+            if (!exists()) {
+                return;
+            }
+            Cgroups.kill(cgroup);
+            // Its manager can thaw it at any time, so the freezer is read after the kill.
+            if (state.get() == State.RUNNING
+                    || awaitsKill() && !Cgroups.isFreezerSet(cgroup) && Cgroups.isPopulated(cgroup)) {
+                origin.recaptures.incrementAndGet();
+            }
+            state.set(State.KILLED);
         }
     }
 
@@ -63,6 +90,7 @@ final class AdoptedCgroups {
         }
         Files.createSymbolicLink(link(adopted), cgroup);
         all.put(cgroup, adopted);
+        origin.recaptures.incrementAndGet();
         // A concurrent kill either has seen the entry or has set this flag.
         if (origin.killed) {
             adopted.kill();
@@ -71,6 +99,13 @@ final class AdoptedCgroups {
     }
 
     void release(Adopted adopted) throws IOException {
+        if (adopted.awaitsKill()) {
+            adopted.kill();
+        }
+        // The guard or the launcher may have frozen it, and its manager may use it again.
+        if (adopted.exists() && (adopted.origin().killed || adopted.state().get() == State.KILLED)) {
+            Cgroups.setFrozen(adopted.cgroup(), false);
+        }
         Files.deleteIfExists(link(adopted));
         all.remove(adopted.cgroup());
         adopted.origin().changed();

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
@@ -147,7 +148,7 @@ public final class Containment implements AutoCloseable {
             wake |= !origin.killed && (origin.hasProblems() || delegations.anyOf(origin.cgroup).isPresent());
             origin.killed = true;
         }
-        killAdopted(place);
+        killAdopted(each -> each.origin().cgroup.startsWith(place));
         if (place.equals(root)) {
             ownershipEnded(place);
         }
@@ -171,11 +172,35 @@ public final class Containment implements AutoCloseable {
         delegations.setRecorded(place, recorded);
     }
 
-    /// Kills the scopes and containers of the place. Safe for the lease thread.
-    public void killAdopted(Path place) {
+    /// The scopes and containers of the place, by their IDs. Takes no lock.
+    public Map<Long, Path> adoptedCgroups(Path place) {
+        var cgroups = new TreeMap<Long, Path>();
+        for (var each : adopted.all()) {
+            if (each.origin().cgroup.startsWith(place)) {
+                cgroups.put(each.id(), each.cgroup());
+            }
+        }
+        return cgroups;
+    }
+
+    /// Freezes the scopes and containers of a place that is about to be killed. Safe for the lease thread.
+    public void freezeAdopted(Path place) throws IOException {
+        for (var each : adopted.all()) {
+            if (each.origin().cgroup.startsWith(place)) {
+                each.freeze();
+            }
+        }
+    }
+
+    /// Safe for the lease thread.
+    public void killUnfrozenAdopted() {
+        killAdopted(each -> each.origin().cgroup.startsWith(root) && !each.awaitsKill());
+    }
+
+    private void killAdopted(Predicate<AdoptedCgroups.Adopted> selected) {
         for (var each : adopted.all()) {
             try {
-                if (each.origin().cgroup.startsWith(place)) {
+                if (selected.test(each)) {
                     each.kill();
                 }
             } catch (IOException e) {
@@ -187,14 +212,14 @@ public final class Containment implements AutoCloseable {
 
     /// Whether the place has, or may have, processes that a freeze of its cgroup does not stop. Takes no lock.
     public boolean hasForeignCgroup(Path place) {
+        return mayEscapeFreeze(place) || !adoptedCgroups(place).isEmpty();
+    }
+
+    /// The same, even after [#freezeAdopted].
+    public boolean mayEscapeFreeze(Path place) {
         for (var origin : markers.below(place)) {
             // In this order, because an examination records its finding before it ends.
             if (!origin.examined.isDone() || origin.hasProblems()) {
-                return true;
-            }
-        }
-        for (var each : adopted.all()) {
-            if (each.origin().cgroup.startsWith(place)) {
                 return true;
             }
         }
@@ -223,7 +248,7 @@ public final class Containment implements AutoCloseable {
         this.listener = listener;
     }
 
-    /// Grows when a process has been moved back into the place.
+    /// Grows when the place has gained a process or a cgroup, or one of its adopted cgroups ran until its kill.
     public long recaptures(Path place) {
         long count = 0;
         for (var origin : markers.below(place)) {
@@ -249,12 +274,28 @@ public final class Containment implements AutoCloseable {
 
     /// @param ofOrigin selects by the cgroup from which a process has escaped
     public boolean hasEscapedProcesses(Path place, Predicate<Path> ofOrigin) throws IOException {
+        return isBeingExamined(place, ofOrigin)
+                || hasProcesses(origin -> origin.startsWith(place) && ofOrigin.test(origin));
+    }
+
+    /// Like [#hasEscapedProcesses], but without the adopted cgroups.
+    public boolean hasUnadoptedProcesses(Path place) throws IOException {
+        if (isBeingExamined(place, _ -> true)) {
+            return true;
+        }
+        synchronized (this) {
+            settle();
+            return recapture.anyRemaining(origin -> origin.startsWith(place));
+        }
+    }
+
+    private boolean isBeingExamined(Path place, Predicate<Path> ofOrigin) {
         for (var origin : markers.below(place)) {
             if (!origin.examined.isDone() && ofOrigin.test(origin.cgroup)) {
                 return true;
             }
         }
-        return hasProcesses(origin -> origin.startsWith(place) && ofOrigin.test(origin));
+        return false;
     }
 
     private synchronized boolean hasProcesses(Predicate<Path> ofOrigin) throws IOException {

@@ -28,7 +28,7 @@ final class OriginCgroup {
     /// Its group was killed, and may start elsewhere without waiting for it.
     volatile boolean ownershipEnded;
     volatile boolean failed;
-    /// Counts the attempts to move a process back.
+    /// Counts the events that void a scan of its processes, such as the attempts to move one back.
     final AtomicLong recaptures = new AtomicLong();
     /// Completes when the latest task of [#examine] has finished.
     volatile CompletableFuture<Void> examined = CompletableFuture.completedFuture(null);

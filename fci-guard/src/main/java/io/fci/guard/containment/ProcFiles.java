@@ -11,6 +11,8 @@ import java.util.Optional;
 /// Reads `/proc`. Any process may exit at any moment; its values are then empty.
 public final class ProcFiles {
     private static final int MAX_BYTES = 65_536;
+    /// Enough for the fields of `stat` up to the flags.
+    private static final int STAT_BYTES = 256;
     private static final long PF_EXITING = 0x4;
     private static final long PF_FORKNOEXEC = 0x40;
 
@@ -55,8 +57,7 @@ public final class ProcFiles {
 
     /// Of a process or of one thread.
     public static Optional<Stat> stat(int pid) {
-        // The file of the whole process adds up the times of all its threads.
-        var stat = read(pid, "task/" + pid + "/stat");
+        var stat = startOfStat(pid);
         int end = stat.lastIndexOf(')');
         if (end < 0) {
             return Optional.empty();
@@ -65,6 +66,17 @@ public final class ProcFiles {
         long flags = Long.parseLong(fields[6]);
         return Optional.of(new Stat(stat.substring(stat.indexOf('(') + 1, end), fields[0].charAt(0),
                 Integer.parseInt(fields[1]), (flags & PF_FORKNOEXEC) == 0, (flags & PF_EXITING) != 0));
+    }
+
+    /// One small read, because a verification reads hundreds of threads within the reaction time.
+    private static String startOfStat(int pid) {
+        // The file of the whole process adds up the times of all its threads.
+        try (var in = new FileInputStream("/proc/" + pid + "/task/" + pid + "/stat")) {
+            var bytes = new byte[STAT_BYTES];
+            return new String(bytes, 0, Math.max(0, in.read(bytes)), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return "";
+        }
     }
 
     /// @param kind a name in `/proc/PID/ns`

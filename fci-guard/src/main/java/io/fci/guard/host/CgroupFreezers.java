@@ -49,6 +49,17 @@ final class CgroupFreezers implements Freezers {
         return units.isPresent() && Files.exists(units.get().of(cgroup)) ? trees(of) : List.of(cgroup);
     }
 
+    private List<Path> withAdopted(GroupEpoch of) {
+        var trees = new ArrayList<>(existingTrees(of));
+        trees.addAll(containment.adoptedCgroups(cgroup(of)).values());
+        return trees;
+    }
+
+    @Override
+    public void freezeAdopted(GroupEpoch of) throws IOException {
+        containment.freezeAdopted(cgroup(of));
+    }
+
     @Override
     public void freeze(GroupEpoch of) throws IOException {
         for (var tree : trees(of)) {
@@ -79,7 +90,7 @@ final class CgroupFreezers implements Freezers {
 
     @Override
     public void killUngrouped() throws IOException {
-        containment.killAdopted(root);
+        containment.killUnfrozenAdopted();
         if (units.isPresent()) {
             units.get().killUngrouped();
         }
@@ -113,7 +124,6 @@ final class CgroupFreezers implements Freezers {
         for (var tree : existingTrees(of)) {
             Cgroups.isFreezerSet(tree);
             allFrozen(tree);
-            Cgroups.threads(tree);
         }
     }
 
@@ -180,7 +190,7 @@ final class CgroupFreezers implements Freezers {
 
     @Override
     public boolean isQuiet(GroupEpoch of) throws IOException {
-        return new ThreadScan(trees(of)).allExit() && !containment.hasEscapedProcesses(cgroup(of));
+        return new ThreadScan(withAdopted(of)).allExit() && !containment.hasUnadoptedProcesses(cgroup(of));
     }
 
     @Override
@@ -198,13 +208,18 @@ final class CgroupFreezers implements Freezers {
     }
 
     @Override
+    public int threads(GroupEpoch of) throws IOException {
+        return new ThreadScan(existingTrees(of)).threads().size();
+    }
+
+    @Override
     public Optional<String> describeTask(GroupEpoch of) throws IOException {
-        return new ThreadScan(existingTrees(of)).describeOne();
+        return new ThreadScan(withAdopted(of)).describeOne();
     }
 
     @Override
     public boolean isFreeOfIoUring(GroupEpoch of) throws IOException {
-        return ioUring.hasNoRequests() || !usesIoUring(of) && new ThreadScan(existingTrees(of)).noneExits();
+        return ioUring.hasNoRequests() || !usesIoUring(of) && new ThreadScan(withAdopted(of)).noneExits();
     }
 
     @Override
@@ -213,7 +228,7 @@ final class CgroupFreezers implements Freezers {
             return false;
         }
         var pids = new ArrayList<Integer>();
-        for (var tree : existingTrees(of)) {
+        for (var tree : withAdopted(of)) {
             pids.addAll(Cgroups.processesBelow(tree));
         }
         return pids.stream().anyMatch(ioUring::mayBeUsedBy);
@@ -222,6 +237,16 @@ final class CgroupFreezers implements Freezers {
     @Override
     public boolean hasForeignCgroup(GroupEpoch of) {
         return containment.hasForeignCgroup(cgroup(of));
+    }
+
+    @Override
+    public boolean mayEscapeFreeze(GroupEpoch of) {
+        return containment.mayEscapeFreeze(cgroup(of));
+    }
+
+    @Override
+    public List<Long> adoptedCgroups(GroupEpoch of) {
+        return List.copyOf(containment.adoptedCgroups(cgroup(of)).keySet());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.fci.guard.host;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -15,10 +16,14 @@ public interface Freezers {
 
     void thaw(GroupEpoch of) throws IOException;
 
+    /// Freezes the group's scopes and containers, which only [#kill] may follow.
+    default void freezeAdopted(GroupEpoch of) throws IOException {}
+
     /// Freezes and kills everything of the group, its escaped processes, scopes and containers included.
     void kill(GroupEpoch of) throws IOException;
 
-    /// Kills the processes that belong to FCI's groups and lie beneath no group's freezer.
+    /// Kills the processes that belong to FCI's groups and lie beneath no group's freezer, except after
+    /// [#freezeAdopted].
     void killUngrouped() throws IOException;
 
     /// Kills the processes that systemd has spawned into the group's frozen slice, because systemd may wait for them.
@@ -36,13 +41,18 @@ public interface Freezers {
     /// Whether all processes of the node's groups belong to these.
     boolean isEmptyExcept(Set<GroupEpoch> groups) throws IOException;
 
-    /// Whether every thread of the killed group is gone or exiting, and none has escaped.
+    /// Whether every thread of the killed group and of its adopted cgroups is gone or exiting, and no other has escaped.
     boolean isQuiet(GroupEpoch of) throws IOException;
 
-    /// Grows when an escaped process has been moved back into the group. Does not block.
+    /// Grows when an escaped process has been moved back, a cgroup has been adopted, or an adopted one was not frozen
+    /// at its kill. Does not block.
     long recaptures(GroupEpoch of);
 
     long cpuMicros(GroupEpoch of) throws IOException;
+
+    default int threads(GroupEpoch of) throws IOException {
+        return 0;
+    }
 
     /// One clause about a thread of the group; empty if there is none.
     Optional<String> describeTask(GroupEpoch of) throws IOException;
@@ -54,6 +64,16 @@ public interface Freezers {
 
     /// Whether the group has processes beneath a cgroup that FCI does not control alone. Does not block.
     boolean hasForeignCgroup(GroupEpoch of);
+
+    /// Whether [#hasForeignCgroup] has another cause than adopted cgroups. Does not block.
+    default boolean mayEscapeFreeze(GroupEpoch of) {
+        return hasForeignCgroup(of);
+    }
+
+    /// The IDs of the group's scopes and containers. Does not block.
+    default List<Long> adoptedCgroups(GroupEpoch of) {
+        return List.of();
+    }
 
     /// Whether the group has requested a service that neither a kill nor a stop action ends. Does not block.
     boolean hasOutsideService(GroupEpoch of);

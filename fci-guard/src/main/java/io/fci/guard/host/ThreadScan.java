@@ -13,6 +13,8 @@ import java.util.Set;
 /// Reads the state of every thread in some cgroups and their descendants. A main thread can exit alone, so the state of
 /// a process proves nothing.
 record ThreadScan(List<Path> trees) {
+    private static final int THREADS_PER_FREEZE_CHECK = 32;
+
     /// A pending SIGKILL is not enough, because a system call in progress can still take effect.
     boolean allExit() throws IOException {
         var listed = threads();
@@ -25,15 +27,40 @@ record ThreadScan(List<Path> trees) {
         return listed.containsAll(threads());
     }
 
-    /// A main thread that has exited alone stays a zombie.
     boolean noneExits() throws IOException {
-        for (int thread : threads()) {
-            if (ProcFiles.stat(thread).map(stat -> stat.exiting() && stat.state() != 'Z')
-                    .orElseGet(() -> !isGone(thread))) {
+        for (var tree : trees) {
+            if (!noneExits(tree)) {
                 return false;
             }
         }
         return true;
+    }
+
+    /// A thread leaves the freezer before it exits, so a frozen leaf saves reading its threads. The state of any other
+    /// cgroup is unreliable.
+    private static boolean noneExits(Path cgroup) throws IOException {
+        var children = Cgroups.children(cgroup);
+        for (var child : children) {
+            if (!noneExits(child)) {
+                return false;
+            }
+        }
+        var threads = Cgroups.threads(cgroup);
+        for (int i = 0; i < threads.size(); i++) {
+            if (i % THREADS_PER_FREEZE_CHECK == 0 && children.isEmpty() && Cgroups.isFrozen(cgroup)) {
+                return true;
+            }
+            if (mayExit(threads.get(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// A main thread that has exited alone stays a zombie.
+    private static boolean mayExit(int thread) {
+        return ProcFiles.stat(thread).map(stat -> stat.exiting() && stat.state() != 'Z')
+                .orElseGet(() -> !isGone(thread));
     }
 
     /// For an operator: a thread that is left, with the kernel function in which it waits.
@@ -50,7 +77,7 @@ record ThreadScan(List<Path> trees) {
     }
 
     /// A thread outside this pid namespace is listed as 0.
-    private Set<Integer> threads() throws IOException {
+    Set<Integer> threads() throws IOException {
         var threads = new LinkedHashSet<Integer>();
         for (var tree : trees) {
             collect(tree, threads);

@@ -21,6 +21,8 @@ final class GroupSuspension {
     /// The freeze of so many groups is verified without a head start.
     private static final int FEW_GROUPS = 32;
     private static final long VERIFY_NANOS_PER_GROUP = MILLI;
+    /// Each thread needs a CPU to enter the freezer, and other work may have most of it.
+    private static final long FREEZE_NANOS_PER_THREAD = MILLI / 5;
 
     private final OpenGroups groups;
     private final long reactionNanos;
@@ -58,7 +60,15 @@ final class GroupSuspension {
 
     /// How much earlier this node must freeze its groups to verify them all before [#escalation].
     long headStartNanos() {
-        return isEnabled() ? Math.max(0, groups.count() - FEW_GROUPS) * VERIFY_NANOS_PER_GROUP : 0;
+        long nanos = isEnabled() ? Math.max(0, groups.count() - FEW_GROUPS) * VERIFY_NANOS_PER_GROUP : 0;
+        for (int threads : groups.largeGroups().values()) {
+            nanos += threads * FREEZE_NANOS_PER_THREAD;
+        }
+        return nanos;
+    }
+
+    boolean hasLargeGroups() {
+        return !groups.largeGroups().isEmpty();
     }
 
     /// Identifies the present or last suspension.
@@ -125,6 +135,23 @@ final class GroupSuspension {
         }
         if (!toVerify.isEmpty()) {
             effects.add(new MachineEffect.VerifyFreeze(number, toVerify));
+        }
+        freezeLargeGroups();
+    }
+
+    /// Freezes the large groups that are killed at the deadline, because only a verified freeze makes them quiet in
+    /// time (A2). A renewal before the deadline thaws them.
+    void freezeLargeGroups() {
+        if (!hasLargeGroups()) {
+            return;
+        }
+        for (var group : groups.list()) {
+            var claim = group.claim();
+            if (groups.largeGroups().containsKey(claim) && group.obstacle().isEmpty() && group.terms().needsOnlyQuiet()
+                    && !killed.contains(claim) && frozen.add(claim)) {
+                effects.add(new MachineEffect.Freeze(claim));
+                effects.add(new MachineEffect.VerifyFreeze(number, List.of(claim)));
+            }
         }
     }
 
@@ -201,6 +228,9 @@ final class GroupSuspension {
 
     /// Returns how many groups continue.
     int thaw() {
+        if (frozen.isEmpty()) {
+            return 0;
+        }
         int count = 0;
         for (var group : groups.list()) {
             if (frozen.contains(group.claim())) {

@@ -523,6 +523,10 @@ public final class LeaseKeeper {
             daemonWatch.stopped(group, reason).ifPresent(released -> sendAll(now, released));
         } else if (event instanceof MachineEvent.TeardownHarmless(var harmless)) {
             teardownHarmless = harmless;
+            if (harmless && tearingDown) {
+                // Otherwise the launcher takes a slow exit for a guard that has missed its deadline.
+                effects.add(Effect.Plain.FREEZE_VERIFIED);
+            }
         } else if (event instanceof MachineEvent.TeardownBlocked(var reason)) {
             daemon.report(new ToDaemon.TeardownBlocked(reason));
         }

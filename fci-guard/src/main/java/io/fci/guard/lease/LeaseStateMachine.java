@@ -17,6 +17,7 @@ import java.util.function.LongConsumer;
 /// | Transition | Effects, in order |
 /// |---|---|
 /// | to HELD | launcher's deadline, executor's deadline, gate, watchdog |
+/// | still HELD, with nothing to suspend | freeze large groups before the gate closes; thaw them after a renewal |
 /// | to SUSPENDED | hold requests, freeze; at the deadline: kill what cannot be suspended, close the gate, remove addresses |
 /// | back to HELD | both deadlines; unless [parked][Parking], restore; then gate, thaw, release requests |
 /// | to ENDED | withdraw the permission, starve the watchdog, kill, close the gate, tear down |
@@ -120,10 +121,17 @@ final class LeaseStateMachine {
     /// When [#check] has something to do.
     long nextCheck() {
         return switch (state()) {
-            case HELD -> Math.min(deadline(), groups.isEnabled() ? Math.min(launcherFreezes, freezeForGate) : NEVER);
+            case HELD -> Math.min(deadline(), nextFreeze());
             case SUSPENDED -> nextCheck;
             case NONE, ACQUIRING, ENDED -> NEVER;
         };
+    }
+
+    private long nextFreeze() {
+        if (groups.isEnabled()) {
+            return Math.min(launcherFreezes, freezeForGate);
+        }
+        return groups.hasLargeGroups() ? freezeForGate : NEVER;
     }
 
     /// Acts on the deadlines that have passed.
@@ -133,7 +141,11 @@ final class LeaseStateMachine {
         }
         if (state() == LeaseState.HELD) {
             if (now < deadline() && groups.incarnationLimitNanos() == 0) {
-                // No group can be frozen, so all run until the deadline.
+                // No group can be suspended, so the lease is held until the deadline.
+                if (suspension.isEmpty() && groups.hasLargeGroups()) {
+                    groups.begin();
+                    groups.freezeLargeGroups();
+                }
                 launcherFreezes = NEVER;
                 freezeForGate = NEVER;
                 return;
@@ -265,6 +277,7 @@ final class LeaseStateMachine {
         effects.add(new Effect.Permit(lease.holder().incarnation(), deadline));
         if (suspension.isEmpty()) {
             effects.add(new Effect.OpenUntil(deadline));
+            groups.thaw();
         } else if (!parking.isParked()
                 && (restoringSince.isEmpty() || now - restoreRequested >= profile.leaseNanos())) {
             restoringSince = OptionalLong.of(restoringSince.orElse(now));

@@ -1,6 +1,8 @@
 package io.fci.guard.lease;
 
+import io.fci.guard.protocol.Claim;
 import java.util.List;
+import java.util.Map;
 
 /// The lease thread's view of the executor. No method blocks.
 public interface OpenGroups {
@@ -23,6 +25,12 @@ public interface OpenGroups {
     /// The size of [#list], or slightly more. Called for every renewal.
     default int count() {
         return list().size();
+    }
+
+    /// The groups that have so many threads that their freeze needs a head start, with the last count. Called for every
+    /// renewal.
+    default Map<Claim, Integer> largeGroups() {
+        return Map.of();
     }
 
     /// False on a node that can suspend no group, because it has a watchdog or lacks a freezer.

@@ -40,6 +40,11 @@ final class FakeMachine implements Machine {
     final Set<GroupEpoch> hung = ConcurrentHashMap.newKeySet();
     /// Of those, the groups whose tasks have left their last system call.
     final Set<GroupEpoch> exiting = ConcurrentHashMap.newKeySet();
+    /// Of those, the groups whose tasks do enter the freezer, but get no CPU to exit.
+    final Set<GroupEpoch> freezable = ConcurrentHashMap.newKeySet();
+    /// Of the foreign groups, those that have only an adopted cgroup, with the ID 42.
+    final Set<GroupEpoch> adopted = ConcurrentHashMap.newKeySet();
+    volatile int threads;
     final AtomicLong recaptures = new AtomicLong();
     final AtomicLong cpuMicros = new AtomicLong();
     final Set<GroupEpoch> withIoUring = ConcurrentHashMap.newKeySet();
@@ -146,7 +151,7 @@ final class FakeMachine implements Machine {
         return switch (method) {
             case "freeze", "kill" -> frozen.add((GroupEpoch) args[0]);
             case "thaw" -> frozen.remove(args[0]);
-            case "isFrozen" -> frozen.contains(args[0]) && !hung.contains(args[0]);
+            case "isFrozen" -> frozen.contains(args[0]) && (!hung.contains(args[0]) || freezable.contains(args[0]));
             case "isEmpty" -> !hung.contains(args[0]);
             case "isEmptyExcept" -> ((Set<GroupEpoch>) args[0]).containsAll(hung);
             case "isQuiet" -> !hung.contains(args[0]) || exiting.contains(args[0]);
@@ -156,6 +161,9 @@ final class FakeMachine implements Machine {
             case "isFreeOfIoUring" -> !withIoUring.contains(args[0]);
             case "usesIoUring" -> withIoUring.contains(args[0]);
             case "hasForeignCgroup" -> foreign.contains(args[0]);
+            case "mayEscapeFreeze" -> foreign.contains(args[0]) && !adopted.contains(args[0]);
+            case "adoptedCgroups" -> adopted.contains(args[0]) ? List.of(42L) : List.of();
+            case "threads" -> threads;
             case "hasOutsideService" -> withOutsideService.contains(args[0]);
             case "hasUntrackedWork" -> withUntrackedWork.contains(args[0]);
             case "isNodeFrozen" -> nodeFrozen;
@@ -171,8 +179,9 @@ final class FakeMachine implements Machine {
     void reset() {
         afterCall = _ -> {};
         nodeFrozen = false;
-        List.of(calls, frozen, hung, exiting, withIoUring, foreign, withOutsideService, withUntrackedWork, failing)
-                .forEach(Collection::clear);
+        threads = 0;
+        List.of(calls, frozen, hung, exiting, freezable, adopted, withIoUring, foreign, withOutsideService,
+                withUntrackedWork, failing).forEach(Collection::clear);
     }
 
     long count(String call) {

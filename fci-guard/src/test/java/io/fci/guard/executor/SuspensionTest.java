@@ -32,6 +32,7 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -441,6 +442,45 @@ class SuspensionTest {
     @Test
     void theVerificationIsWarmedUpBeforeAnySuspension() throws Exception {
         until("the scan has run", () -> machine.count("freezers.warmUp") > 0);
+    }
+
+    @Test
+    void theLeaseThreadLearnsWhichGroupsHaveManyThreads() throws Exception {
+        machine.threads = 500;
+        guard.succeed(new HandsRequest.Open(orders, new GroupTerms(0, false, List.of())));
+        guard.succeed(new HandsRequest.Open(other, FENCED));
+        skipUntil(() -> guard.executor.groups().largeGroups().equals(Map.of(orders, 500)));
+        guard.tearDown();
+        assertThat(guard.executor.groups().largeGroups()).isEmpty();
+        openOrders();
+    }
+
+    @Test
+    void theLauncherLearnsWhichAdoptedCgroupsMayAwaitTheirScan() throws Exception {
+        var file = guard.file("suspendable", orders);
+        machine.adopted.add(ordersId);
+        machine.foreign.add(ordersId);
+        guard.succeed(new HandsRequest.Open(orders, LEASE));
+        assertThat(file).hasContent("0 lease 42");
+        guard.succeed(new HandsRequest.Open(orders, new GroupTerms(30_000, false, List.of(), false, true, false)));
+        assertThat(file).doesNotExist();
+        machine.adopted.clear();
+        guard.succeed(new HandsRequest.Open(orders, LEASE));
+        assertThat(file).doesNotExist();
+    }
+
+    @Test
+    void aSlowFreezeIsScannedBeforeItsKillSoThatTheGroupNeedNotExit() throws Exception {
+        startRebootingNode();
+        machine.hung.add(ordersId);
+        guard.suspend(orders);
+        until("it is scanned", () -> machine.count("freezers.isFreeOfIoUring") > 0);
+        // From now on a scan would fail, as it does once the processes are exiting.
+        machine.withIoUring.add(ordersId);
+        machine.exiting.add(ordersId);
+        guard.executor.apply(new MachineEffect.KillGroup(orders, GroupStopReason.FREEZE_FAILED));
+        skipUntil(this::isBlocked);
+        assertThat(guard.fenced).isNotDone();
     }
 
     @Test

@@ -56,9 +56,17 @@ class TeardownSequenceTest implements TeardownSequence.Listener {
         if (exiting) {
             machine.exiting.add(DB_ID);
         }
+        begin();
+        awaitKill();
+    }
+
+    private void begin() {
         guard.lease.withdraw();
         guard.executor.killAll();
         teardown = new TeardownSequence(guard.executor.teardownParts(), REACTION, this);
+    }
+
+    private void awaitKill() throws Exception {
         until("it is killed", () -> teardown.step() != TeardownSequence.DONE && machine.count("processes.killAll") > 0);
     }
 
@@ -82,6 +90,53 @@ class TeardownSequenceTest implements TeardownSequence.Listener {
                 "blocked: in group 'db' epoch 7, task 7 (db) is in state D");
         machine.hung.clear();
         assertThat(teardown.step()).isEqualTo(TeardownSequence.DONE);
+    }
+
+    @Test
+    void theKillWaitsForAFreezeThatMakesTheGroupQuiet() throws Exception {
+        open(LEASE, true, false);
+        machine.hung.add(DB_ID);
+        begin();
+        until("the freeze is awaited", () -> machine.count("freezers.isFrozen") > 0);
+        teardown.step();
+        assertThat(machine.calls).doesNotContain("processes.killAll", "freezers.kill");
+        machine.freezable.add(DB_ID);
+        awaitKill();
+        pass(10);
+        assertThat(told).startsWith("harmless true").noneMatch(each -> each.startsWith("fence"));
+    }
+
+    @Test
+    void theWaitForAFreezeCountsTowardsTheReactionTime() throws Exception {
+        open(LEASE, true, false);
+        machine.hung.add(DB_ID);
+        begin();
+        pass(2);
+        assertThat(machine.calls).contains("processes.killAll");
+        pass(2);
+        assertThat(told).anyMatch(each -> each.startsWith("fence"));
+    }
+
+    @Test
+    void aGroupWithIoUringIsKilledWhileAnotherFreezeIsAwaited() throws Exception {
+        open(LEASE, true, false);
+        guard.succeed(new HandsRequest.Open(OTHER, LEASE));
+        machine.hung.add(DB_ID);
+        machine.withIoUring.add(OpenEpoch.id(OTHER));
+        begin();
+        until("it is killed without a step of the teardown", () -> machine.count("freezers.kill") == 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aContainerIsQuietOnlyWhenItsThreadsAreExiting(boolean exiting) throws Exception {
+        open(LEASE, true, false);
+        List.of(machine.foreign, machine.adopted, machine.freezable).forEach(groups -> groups.add(DB_ID));
+        end(exiting);
+        assertThat(machine.calls).containsSubsequence("freezers.freezeAdopted", "freezers.isFreeOfIoUring",
+                "processes.killAll");
+        pass(10);
+        assertThat(told.stream().anyMatch(each -> each.startsWith("fence"))).isEqualTo(!exiting);
     }
 
     @ParameterizedTest

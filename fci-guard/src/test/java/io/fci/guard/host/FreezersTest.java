@@ -384,6 +384,71 @@ class FreezersTest {
                 () -> freezers.isEmpty(ORDERS) && !freezers.hasForeignCgroup(ORDERS));
     }
 
+    private Process scoped(String script) throws Exception {
+        var process = resource(ORDERS, "mkdir $0/own.scope; echo 0 > $0/own.scope/cgroup.procs; " + script);
+        Deadline.until("it is adopted", TIMEOUT_MILLIS, () -> !freezers.adoptedCgroups(ORDERS).isEmpty());
+        return process;
+    }
+
+    /// The pipe's mutex holds the task in its exit.
+    @Test
+    void aFrozenScopeAwaitsItsKillAndIsQuietBeforeItHasExited() throws Exception {
+        var holder = start(List.of("/usr/bin/python3", "-c", PIPE_HOLDER));
+        try {
+            var scoped = scoped("exec 3> /proc/" + holder.pid() + "/fd/9; echo; read line");
+            send(holder);
+            Deadline.until("the pipe is locked", TIMEOUT_MILLIS,
+                    () -> holder.inputReader().ready() && state(holder) == 'S');
+            long recaptures = freezers.recaptures(ORDERS);
+            freezers.freezeAdopted(ORDERS);
+            freezers.killUngrouped();
+            Deadline.until("it is frozen", TIMEOUT_MILLIS, () -> Cgroups.isFrozen(top.resolve("own.scope")));
+            assertThat(freezers.mayEscapeFreeze(ORDERS)).isFalse();
+            assertThat(freezers.isFreeOfIoUring(ORDERS)).isTrue();
+            assertThat(freezers.isQuiet(ORDERS)).isFalse();
+
+            freezers.kill(ORDERS);
+
+            Deadline.until("it exits", TIMEOUT_MILLIS, () -> freezers.isQuiet(ORDERS) && state(scoped) == 'D');
+            assertThat(freezers.isEmpty(ORDERS)).isFalse();
+            assertThat(freezers.isFreeOfIoUring(ORDERS)).as("its rings are hidden now").isFalse();
+            assertThat(freezers.recaptures(ORDERS)).as("the scan stays valid").isEqualTo(recaptures);
+        } finally {
+            holder.destroyForcibly();
+        }
+        Deadline.until("it is released", TIMEOUT_MILLIS,
+                () -> freezers.isEmpty(ORDERS) && !freezers.hasForeignCgroup(ORDERS));
+        assertThat(Cgroups.isFreezerSet(top.resolve("own.scope"))).isFalse();
+    }
+
+    @Test
+    void anAdoptionVoidsAScanAndSoDoesAThawBeforeTheKill() throws Exception {
+        var holder = start(List.of("/usr/bin/python3", "-c", PIPE_HOLDER));
+        try {
+            scoped("exec 3> /proc/" + holder.pid() + "/fd/9; echo; read line");
+            send(holder);
+            Deadline.until("the pipe is locked", TIMEOUT_MILLIS,
+                    () -> holder.inputReader().ready() && state(holder) == 'S');
+            long recaptures = freezers.recaptures(ORDERS);
+            assertThat(recaptures).isPositive();
+            freezers.freezeAdopted(ORDERS);
+            Cgroups.setFrozen(top.resolve("own.scope"), false);
+            freezers.kill(ORDERS);
+            assertThat(freezers.recaptures(ORDERS)).isGreaterThan(recaptures);
+        } finally {
+            holder.destroyForcibly();
+        }
+    }
+
+    @Test
+    void aRingInAScopeIsFound() throws Exception {
+        var script = Files.writeString(run.resolve("ring.py"), RING);
+        var user = scoped("echo; exec /usr/bin/python3 " + script + " descriptor");
+        assumeTrue(user.inputReader().readLine().equals("True"), "needs io_uring");
+        freezers.freezeAdopted(ORDERS);
+        assertThat(freezers.isFreeOfIoUring(ORDERS)).isFalse();
+    }
+
     @Test
     void aRingIsFoundByItsDescriptorMappingOrThread() throws IOException, InterruptedException {
         resource(OTHER, IDLE);

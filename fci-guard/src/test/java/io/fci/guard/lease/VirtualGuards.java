@@ -81,12 +81,14 @@ final class VirtualGuards {
         final List<Datagram> sent = new ArrayList<>();
         final List<ToDaemon> told = new ArrayList<>();
         final Map<Claim, OpenGroup> groups = new LinkedHashMap<>();
+        final Map<Claim, Integer> largeGroups = new LinkedHashMap<>();
         Daemon daemon = new Connection();
         long now = 1_000_000 * MILLI;
         boolean paused;
         boolean clockRuns = true;
         boolean verifies = true;
         boolean restores = true;
+        boolean tearsDown = true;
         boolean daemonHangs;
         boolean hasWatchdog;
         private long daemonHeard = now;
@@ -145,6 +147,11 @@ final class VirtualGuards {
         @Override
         public List<OpenGroup> list() {
             return List.copyOf(groups.values());
+        }
+
+        @Override
+        public Map<Claim, Integer> largeGroups() {
+            return largeGroups;
         }
 
         @Override
@@ -215,7 +222,7 @@ final class VirtualGuards {
                     stop.accept(new MachineEvent.Stopped(group, reason));
                 case MachineEffect.HandOver(var group) ->
                     stop.accept(new MachineEvent.Stopped(group, GroupStopReason.HANDED_OVER));
-                case Effect.TearDown down -> order(at -> {
+                case Effect.TearDown down when tearsDown -> order(at -> {
                     groups.clear();
                     return keeper.tornDown(at,
                             new ToDaemon.TornDown(down.incarnation(), down.reason(), down.why(), List.of()));

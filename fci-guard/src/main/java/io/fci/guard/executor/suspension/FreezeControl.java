@@ -11,6 +11,7 @@ import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupStopReason;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,10 @@ public final class FreezeControl {
     private static final long SWEEP_NANOS = 40_000_000;
     /// The lease thread kills what it has not heard of in time, so early results must not wait for late ones.
     private static final int BATCH = 16;
+    /// A freeze that takes this long may never be verified, and a scan after the kill would be too late.
+    private static final long SLOW_FREEZE_NANOS = 20_000_000;
+    /// A scan takes the CPU from the threads that have yet to enter the freezer.
+    private static final long SLOW_FREEZE_NANOS_PER_THREAD = 200_000;
 
     private final Freezers freezers;
     private final EpochTable epochs;
@@ -38,12 +43,13 @@ public final class FreezeControl {
     private final Log log;
     private final Set<Claim> frozen = ConcurrentHashMap.newKeySet();
     private final Queue<MachineEffect.VerifyFreeze> orders = new ConcurrentLinkedQueue<>();
-    private final Queue<OpenEpoch> scans = new ConcurrentLinkedQueue<>();
-    private final Set<Claim> pendingScans = ConcurrentHashMap.newKeySet();
+    private final KillPreparation kills;
 
     // Of the worker alone.
     /// Each with the time at which its verification began.
     private final Map<Claim, Long> unverified = new LinkedHashMap<>();
+    /// When each group with a slow freeze is scanned.
+    private final Map<Claim, Long> earlyScans = new HashMap<>();
     private long suspension;
     private long nextSweep = Long.MIN_VALUE;
     private boolean warned;
@@ -57,6 +63,7 @@ public final class FreezeControl {
         this.mustKill = mustKill;
         this.events = events;
         this.log = log;
+        this.kills = new KillPreparation(freezers, this::warn);
     }
 
     public void freeze(Claim group) {
@@ -102,33 +109,18 @@ public final class FreezeControl {
         orders.add(order);
     }
 
-    /// Looks once for io_uring in a group that is being killed. The freeze request keeps it from submitting more.
-    void freezeAndScan(OpenEpoch open) {
+    /// Begins the [KillPreparation] of a group.
+    void prepareKill(OpenEpoch open) {
         if (!frozen.contains(open.claim())) {
             freeze(open.claim());
         }
-        if (frozen.contains(open.claim()) && pendingScans.add(open.claim())) {
-            scans.add(open);
+        if (frozen.contains(open.claim())) {
+            kills.begin(open);
         }
     }
 
-    boolean isScanPending(OpenEpoch open) {
-        return pendingScans.contains(open.claim());
-    }
-
-    private void scan(OpenEpoch open) {
-        long writes = open.freezerWrites();
-        long recaptures = freezers.recaptures(open.id());
-        try {
-            if (!open.isScanned(recaptures) && freezers.isFreeOfIoUring(open.id())) {
-                // An earlier verification does not cover a process that has been recaptured since.
-                open.markFreezeVerified(-1);
-                open.markScanned(writes, recaptures);
-            }
-        } catch (IOException e) {
-            warn(open, e);
-        }
-        pendingScans.remove(open.claim());
+    KillPreparation kills() {
+        return kills;
     }
 
     /// @return the nanoseconds until the next step
@@ -137,6 +129,7 @@ public final class FreezeControl {
             if (order.suspension() != suspension) {
                 suspension = order.suspension();
                 unverified.clear();
+                earlyScans.clear();
                 warned = false;
             }
             long now = clock.getAsLong();
@@ -144,13 +137,12 @@ public final class FreezeControl {
         }
         verifyAll();
         // After the verifications, whose groups can still be saved.
-        for (var open = scans.poll(); open != null; open = scans.poll()) {
-            scan(open);
-        }
+        long nextKillStep = kills.step() ? VERIFY_NANOS : PollingThread.IDLE;
+        scanOneSlowGroup();
         long now = clock.getAsLong();
         if (frozen.isEmpty()) {
             nextSweep = Long.MIN_VALUE;
-            return PollingThread.IDLE;
+            return nextKillStep;
         }
         if (nextSweep == Long.MIN_VALUE) {
             nextSweep = now + SWEEP_NANOS;
@@ -162,7 +154,32 @@ public final class FreezeControl {
         // A group with a task that hangs on storage is asked less and less often.
         long next = unverified.values().stream().mapToLong(since -> VERIFY_NANOS + (now - since) / 16).min()
                 .orElse(PollingThread.IDLE);
-        return Math.min(next, nextSweep - now);
+        return Math.min(Math.min(next, nextKillStep), nextSweep - now);
+    }
+
+    /// Only one, because the other groups can still be saved.
+    private void scanOneSlowGroup() {
+        long now = clock.getAsLong();
+        for (var entry : unverified.entrySet()) {
+            var group = entry.getKey();
+            long slowFrom = entry.getValue() + SLOW_FREEZE_NANOS;
+            var open = epochs.find(OpenEpoch.id(group)).filter(each -> each.terms().needsOnlyQuiet());
+            if (now >= slowFrom && open.isPresent() && now >= earlyScans.computeIfAbsent(group,
+                    _ -> slowFrom + threads(open.get()) * SLOW_FREEZE_NANOS_PER_THREAD)) {
+                earlyScans.put(group, Long.MAX_VALUE);
+                kills.scan(open.get(), () -> frozen.contains(group));
+                return;
+            }
+        }
+    }
+
+    private int threads(OpenEpoch open) {
+        try {
+            return freezers.threads(open.id());
+        } catch (IOException e) {
+            warn(open, e);
+            return 0;
+        }
     }
 
     private void verifyAll() {

@@ -31,31 +31,26 @@ public final class GroupKiller {
         this.log = log;
     }
 
-    /// How long a kill waits for the scan of a frozen group, which a killed process no longer allows.
-    static long maxScanNanos(long reactionNanos) {
-        return reactionNanos / 4;
-    }
-
-    /// A group that needs a scan is only frozen. The caller's worker kills it when it no longer [#awaitsScan].
+    /// A group that needs a [KillPreparation] is only frozen. The caller's worker kills it unless that [#delaysKill].
     void kill(OpenEpoch open) {
         // A freeze that was not verified in time has used up the wait.
-        if (!needsScan(open) || open.killed().equals(Optional.of(GroupStopReason.FREEZE_FAILED))) {
+        if (!needsPreparation(open) || open.killed().equals(Optional.of(GroupStopReason.FREEZE_FAILED))) {
             killNow(open);
         }
-        if (needsScan(open)) {
-            freezes.orElseThrow().freezeAndScan(open);
+        if (needsPreparation(open)) {
+            freezes.orElseThrow().prepareKill(open);
         }
     }
 
     /// The same for all groups.
     public void killAll() {
-        var groups = epochs.all().stream().collect(Collectors.partitioningBy(this::needsScan));
+        var groups = epochs.all().stream().collect(Collectors.partitioningBy(this::needsPreparation));
         if (groups.get(true).isEmpty()) {
             stops.killAll();
             return;
         }
         groups.get(false).forEach(this::killNow);
-        groups.get(true).forEach(freezes.orElseThrow()::freezeAndScan);
+        groups.get(true).forEach(freezes.orElseThrow()::prepareKill);
         freezes.get().killStrays();
     }
 
@@ -67,13 +62,19 @@ public final class GroupKiller {
         }
     }
 
-    boolean awaitsScan(OpenEpoch open) {
-        return freezes.filter(it -> it.isScanPending(open)).isPresent()
+    boolean delaysKill(OpenEpoch open, long waitedNanos, long reactionNanos) {
+        return freezes.filter(it -> it.kills().delaysKill(open, waitedNanos, reactionNanos)).isPresent()
                 && !open.killed().equals(Optional.of(GroupStopReason.FREEZE_FAILED));
     }
 
-    private boolean needsScan(OpenEpoch open) {
-        return needOnlyBeQuiet(open) && !isScanned(open);
+    private boolean needsPreparation(OpenEpoch open) {
+        return needOnlyBeQuiet(open) && !(isScanned(open) && open.isFreezeVerified() && !isForeign(open));
+    }
+
+    /// Another program can thaw a part of such a group, so its freeze proves nothing.
+    private boolean isForeign(OpenEpoch open) {
+        return open.killed().equals(Optional.of(GroupStopReason.FOREIGN_CGROUP))
+                || freezers.orElseThrow().hasForeignCgroup(open.id());
     }
 
     private boolean isScanned(OpenEpoch open) {
@@ -83,9 +84,8 @@ public final class GroupKiller {
     /// Without a launcher, nothing would complete a kill that waits for a scan if the guard hung.
     private boolean needOnlyBeQuiet(OpenEpoch open) {
         return open.terms().needsOnlyQuiet() && fencing.launcher() && !fencing.watchdog()
-                && freezers.filter(it -> !it.hasForeignCgroup(open.id())).isPresent()
-                && open.killed().filter(why -> why == GroupStopReason.IO_URING || why == GroupStopReason.FOREIGN_CGROUP)
-                        .isEmpty();
+                && freezers.filter(it -> !it.mayEscapeFreeze(open.id())).isPresent()
+                && !open.killed().equals(Optional.of(GroupStopReason.IO_URING));
     }
 
     /// Freezes and kills a group that has not exited, and checks what is due within the reaction time.
@@ -93,11 +93,15 @@ public final class GroupKiller {
     /// @throws IOException if the kill was not written, or the group's state is unknown
     boolean killAndVerify(OpenEpoch open) throws IOException {
         stops.killGroup(open.id());
+        freezes.ifPresent(it -> it.kills().end(open));
         if (open.terms().fenced()) {
             return true;
         }
         if (!needOnlyBeQuiet(open) || !isScanned(open)) {
             return false;
+        }
+        if (isForeign(open)) {
+            return freezers.orElseThrow().isQuiet(open.id()) && isScanned(open);
         }
         if (!open.isFreezeVerified() && freezers.orElseThrow().isQuiet(open.id())) {
             // Nothing can start in the frozen cgroup, so the threads need not be read again.

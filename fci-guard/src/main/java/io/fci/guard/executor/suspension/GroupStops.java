@@ -69,7 +69,7 @@ public final class GroupStops {
         /// The result of the last [GroupKiller#killAndVerify].
         boolean cannotAct;
         boolean stoppedEarly;
-        long killByNanos = Long.MIN_VALUE;
+        long killOrderedNanos;
         final ExitStallTimer stall = new ExitStallTimer();
         long lastAttemptNanos = Long.MAX_VALUE;
         /// How long the present phase has failed to verify, and how much of that a successor may have been waiting.
@@ -82,6 +82,15 @@ public final class GroupStops {
         Stop(OpenEpoch open, GracefulStop graceful) {
             this.open = open;
             this.graceful = graceful;
+        }
+
+        /// @return the time since the last attempt
+        long attempt(long now) {
+            long gap = Math.max(0, now - lastAttemptNanos);
+            lastAttemptNanos = now;
+            // A long gap is a pause of the machine, in which no process could exit either.
+            failingNanos += Math.min(gap, MAX_GAP_NANOS);
+            return gap;
         }
 
         void enter(Phase next) {
@@ -193,7 +202,7 @@ public final class GroupStops {
             // The epoch may have been opened since the lease thread looked for it.
             stop.open.markKilled(reason);
             stop.urgent = !stop.open.terms().fenced();
-            stop.killByNanos = now() + GroupKiller.maxScanNanos(reactionNanos);
+            stop.killOrderedNanos = now();
             if (stop.phase == Phase.GRACEFUL || stop.phase == Phase.PROCESSES) {
                 stop.phase = Phase.PROCESSES;
                 stop.dueNanos = Long.MIN_VALUE;
@@ -241,9 +250,9 @@ public final class GroupStops {
                 }
             }
             case PROCESSES -> {
-                if (begun < stop.killByNanos && killer.awaitsScan(stop.open)) {
+                if (killer.delaysKill(stop.open, begun - stop.killOrderedNanos, reactionNanos)) {
                     // The wait counts towards the reaction time.
-                    stop.lastAttemptNanos = Math.min(stop.lastAttemptNanos, begun);
+                    countExposure(stop, begun, stop.attempt(begun));
                     stop.dueNanos = begun + VERIFY_NANOS;
                 } else if (isVerified(stop, begun, stops.clearProcesses(stop.open))) {
                     stop.enter(Phase.ADDRESSES);
@@ -273,10 +282,7 @@ public final class GroupStops {
         if (!(result instanceof StopResult.NotStopped(var reason))) {
             return true;
         }
-        // A long gap between two attempts is a pause of the machine, in which no process could exit either.
-        long gap = Math.max(0, begun - stop.lastAttemptNanos);
-        stop.lastAttemptNanos = begun;
-        stop.failingNanos += Math.min(gap, MAX_GAP_NANOS);
+        long gap = stop.attempt(begun);
         try {
             if (result.equals(StopSteps.PROCESSES_LEFT)) {
                 awaitExit(stop, begun, gap);
@@ -323,11 +329,19 @@ public final class GroupStops {
         watchExpiry(stop);
     }
 
-    /// Counts the time in which a successor may have started beside the group, and plans the next attempt.
-    private boolean isOverdue(Stop stop, long begun, long gap) {
+    /// Counts the time in which a successor may have started beside the group.
+    ///
+    /// @return whether that is so now
+    private boolean countExposure(Stop stop, long begun, long gap) {
         long overdue = begun - authority.lease().state().deadlineNanos();
         boolean exposed = canOverlap(stop) && isCurrent(stop.open.claim()) && overdue >= 0;
         stop.exposedNanos = exposed ? stop.exposedNanos + Math.min(Math.min(gap, overdue), reactionNanos / 4) : 0;
+        return exposed;
+    }
+
+    /// Also plans the next attempt.
+    private boolean isOverdue(Stop stop, long begun, long gap) {
+        boolean exposed = countExposure(stop, begun, gap);
         stop.dueNanos = now() + VERIFY_NANOS + (exposed ? 0 : Math.min(stop.failingNanos / 16, EXIT_POLL_NANOS));
         return stop.exposedNanos >= reactionNanos;
     }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// The files through which guard and launcher share the state of a group, each named `<group>.<epoch>`.
 ///
@@ -35,8 +36,16 @@ public final class LauncherFiles {
     /// The limit is rounded up: the launcher only steps in for a guard that is late.
     synchronized void allowSuspension(GroupEpoch of, GroupTerms terms) throws IOException {
         long hundredths = Math.ceilDiv(terms.killAfterMillis(), 10);
-        var line = hundredths + (terms.fenced() ? " fenced\n" : " lease\n");
-        AtomicFiles.replace(suspendable.resolve(name(of)), line.getBytes(StandardCharsets.UTF_8), next);
+        write(of, hundredths + (terms.fenced() ? " fenced" : " lease"));
+    }
+
+    /// The launcher freezes the group and these adopted cgroups at the deadline, and kills them at its escalation.
+    synchronized void delayKill(GroupEpoch of, List<Long> adopted) throws IOException {
+        write(of, "0 lease" + adopted.stream().map(id -> " " + id).collect(Collectors.joining()));
+    }
+
+    private void write(GroupEpoch of, String line) throws IOException {
+        AtomicFiles.replace(suspendable.resolve(name(of)), (line + "\n").getBytes(StandardCharsets.UTF_8), next);
     }
 
     void forbidSuspension(GroupEpoch of) throws IOException {

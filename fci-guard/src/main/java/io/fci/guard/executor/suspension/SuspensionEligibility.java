@@ -11,6 +11,7 @@ import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.lease.OpenGroup;
 import io.fci.guard.lease.OpenGroups;
 import io.fci.guard.log.Log;
+import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.ToDaemon;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
 final class SuspensionEligibility implements OpenGroups {
     private static final long FIRST_SCAN_NANOS = 1_000_000_000;
     private static final long MAX_SCAN_INTERVAL_NANOS = 600_000_000_000L;
+    private static final int MIN_LARGE_THREADS = 100;
     private static final int SCAN_PAUSE_FACTOR = 9;
     private static final long MAX_SCAN_PAUSE_NANOS = 20_000_000;
     private static final long RETRY_NANOS = 1_000_000_000;
@@ -41,6 +43,7 @@ final class SuspensionEligibility implements OpenGroups {
     /// Why this node can suspend no group.
     private final Optional<GroupStopReason> nodeObstacle;
     private final Set<GroupEpoch> withIoUring = ConcurrentHashMap.newKeySet();
+    private final Map<Claim, Integer> large = new ConcurrentHashMap<>();
     private final Map<GroupEpoch, Scan> scans = new ConcurrentHashMap<>();
     private final Set<GroupEpoch> changed = ConcurrentHashMap.newKeySet();
     /// Keeps an obstacle that has gone, as empty, because the daemon may have been away at that time.
@@ -76,6 +79,11 @@ final class SuspensionEligibility implements OpenGroups {
     }
 
     @Override
+    public Map<Claim, Integer> largeGroups() {
+        return large;
+    }
+
+    @Override
     public boolean supportsSuspension() {
         return nodeObstacle.isEmpty();
     }
@@ -102,6 +110,10 @@ final class SuspensionEligibility implements OpenGroups {
             report(open.get(), group);
             if (group.isFrozenBeforeKill()) {
                 files.allowSuspension(of, group.terms());
+            } else if (group.terms().needsOnlyQuiet()
+                    && group.obstacle().equals(Optional.of(GroupStopReason.FOREIGN_CGROUP))
+                    && !freezers.orElseThrow().mayEscapeFreeze(of)) {
+                files.delayKill(of, freezers.get().adoptedCgroups(of));
             } else {
                 files.forbidSuspension(of);
             }
@@ -142,8 +154,8 @@ final class SuspensionEligibility implements OpenGroups {
         changed.add(of);
     }
 
-    /// Looks for io_uring soon, then less and less often. This only informs the status and the launcher: the
-    /// verification of a freeze looks again.
+    /// Looks for io_uring and counts the threads soon, then less and less often. This only informs the status, the
+    /// launcher and the time of the freeze: its verification looks again.
     void scheduleScan(OpenEpoch open) {
         if (needsScan(open)) {
             scans.put(open.id(), new Scan(lease.now() + FIRST_SCAN_NANOS, FIRST_SCAN_NANOS));
@@ -151,13 +163,19 @@ final class SuspensionEligibility implements OpenGroups {
     }
 
     private boolean needsScan(OpenEpoch open) {
-        return nodeObstacle.isEmpty() && open.terms().suspendLimitMillis() > 0 && !open.terms().fenced();
+        return nodeObstacle.isEmpty() && !open.terms().fenced()
+                && (open.terms().suspendLimitMillis() > 0 || open.terms().needsOnlyQuiet());
     }
 
     void forget(GroupEpoch of) {
         withIoUring.remove(of);
+        forgetSize(of);
         scans.remove(of);
         reported.remove(of);
+    }
+
+    private void forgetSize(GroupEpoch of) {
+        large.keySet().removeIf(claim -> OpenEpoch.id(claim).equals(of));
     }
 
     /// @return the nanoseconds until the next step
@@ -195,6 +213,7 @@ final class SuspensionEligibility implements OpenGroups {
     private void scan(GroupEpoch of, Scan scan) {
         if (epochs.find(of).filter(this::needsScan).isEmpty()) {
             scans.remove(of, scan);
+            forgetSize(of);
             return;
         }
         long interval = Math.min(2 * scan.intervalNanos(), MAX_SCAN_INTERVAL_NANOS);
@@ -203,10 +222,18 @@ final class SuspensionEligibility implements OpenGroups {
             // Only the groups that are scanned need a verification, and a cold one takes twice as long.
             freezers.orElseThrow().warmUp(of);
             boolean found = freezers.orElseThrow().usesIoUring(of);
+            int threads = freezers.orElseThrow().threads(of);
             synchronized (epochs) {
-                if (epochs.find(of).isPresent() && (found ? withIoUring.add(of) : withIoUring.remove(of))) {
-                    changed.add(of);
-                }
+                epochs.find(of).ifPresent(open -> {
+                    if (threads >= MIN_LARGE_THREADS) {
+                        large.put(open.claim(), threads);
+                    } else {
+                        large.remove(open.claim());
+                    }
+                    if (found ? withIoUring.add(of) : withIoUring.remove(of)) {
+                        changed.add(of);
+                    }
+                });
             }
         } catch (IOException e) {
             log.warn("Cannot check a group for io_uring", "group", of.group(), "error", e);

@@ -22,7 +22,7 @@ public final class TeardownSequence {
 
     /// Most groups have exited by then, and need none of the work for single groups.
     private static final long MAX_QUICK_NANOS = 25_000_000;
-    private static final long SCAN_POLL_NANOS = 200_000;
+    private static final long PREPARATION_POLL_NANOS = 500_000;
     private static final long MIN_PAUSE_NANOS = 500_000;
     private static final long MAX_PAUSE_NANOS = 100_000_000;
     private static final long REPORT_NANOS = 5_000_000_000L;
@@ -88,12 +88,14 @@ public final class TeardownSequence {
         long now = now();
         long elapsed = now - begunNanos;
         var groups = parts.authority().epochs().all();
-        if (elapsed < GroupKiller.maxScanNanos(reactionNanos) && groups.stream().anyMatch(parts.killer()::awaitsScan)) {
-            return SCAN_POLL_NANOS;
-        }
         // A long gap between two steps is a pause of the machine, in which no process could exit either.
         long gap = Math.min(now - lastStepNanos, reactionNanos / 4);
         lastStepNanos = now;
+        if (groups.stream().anyMatch(open -> parts.killer().delaysKill(open, elapsed, reactionNanos))) {
+            exposedNanos += gap;
+            failingNanos += gap;
+            return PREPARATION_POLL_NANOS;
+        }
         var result = cleared ? StopResult.stopped() : parts.stops().clearAll(listener::stepFinished);
         cleared = result.isStopped();
         if (cleared && cleanup.isOver()) {

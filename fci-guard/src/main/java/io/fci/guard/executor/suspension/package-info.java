@@ -25,7 +25,8 @@
 /// - **S5.** What the kernel continues is not suspended: under `lease`, io_uring and writable mounts; always OCF
 ///   agents, one-shot programs, and nodes with a watchdog. Without this rule, a queued write lands after the takeover.
 /// - **S6.** Groups are frozen just before the gate closes, about D/10 + 20 ms before the deadline. Each group
-///   beyond 32 advances that by 1 ms, up to half of D. At the deadline, addresses and routes are removed. Sockets stay
+///   beyond 32 advances that by 1 ms, and each thread of a group with 100 or more by 0.2 ms, up to half of D. Such a
+///   large group is frozen then even if its limit is 0. At the deadline, addresses and routes are removed. Sockets stay
 ///   open. Without this rule, a UDP server exits on EPERM, or a firewall flush exposes a duplicate address.
 /// - **S7.** After a stopped clock, only renewals sent after its detection count. Groups that can be suspended are
 ///   frozen at once, because a reply gives only a lower bound of the lost time. The others run until the corrected
@@ -59,12 +60,12 @@
 /// - **A1.** A group that has not exited stays frozen, and its kill is repeated. Without this rule, a late start runs.
 /// - **A2.** A killed group is *quiet* if its freeze was verified and never lifted, or if every thread is gone or has
 ///   `PF_EXITING`. A new thread or a recaptured process voids that. A pending SIGKILL is not enough, because a system
-///   call in progress can still write.
+///   call in progress can still write. Neither is the freeze of an adopted cgroup, which its manager can thaw.
 /// - **A3.** Within M, a group must be quiet. The freeze or kill request is enough if no successor waits for the lease
 ///   alone: under a stronger policy, and for a copy without mounts or agents. Any other group must have exited if it
-///   has a writable mount, an agent or a foreign cgroup, if its node has a watchdog, or unless a scan after its freeze
-///   request found no io_uring. The guard delays a kill by up to M/4 for that scan, and the launcher until its
-///   escalation.
+///   has a writable mount, an agent or a process that FCI cannot freeze, if its node has a watchdog, or unless a scan
+///   after its freeze request found no io_uring. The guard delays a kill by up to 2M/5 for that scan and for the
+///   freeze, or by M/4 for the scans of more than 16 groups. The launcher delays it until its escalation.
 /// - **A4.** DEAD, `Released`, `GuardUp` and a restart need the exit. Addresses are removed without waiting for it, and
 ///   each group's stop actions follow its own exit. After 10 s they run anyway, and again if their resource had not
 ///   exited.
