@@ -419,7 +419,6 @@ public final class FciServer implements AutoCloseable {
     private void observeHost(Shared shared, NodeLife life, Others others, Monitor monitor) {
         var clusterId = config.peerId().toString();
         shared.networks().start(life::network, ending::because);
-        keep(new Inspection(config.node(), shared.journal(), shared.stock(), clock, ending::because));
         var probes = keep(new ProbeLoop(config.node(), shared.journal(), new GuardProbes(shared.guard()),
                 shared.units(), timers, ending::because));
         monitor.beforeRelease(probes::withProbes);
@@ -466,7 +465,12 @@ public final class FciServer implements AutoCloseable {
                 new Notification.Origin(config.clusterId().toString(), config.clusterName(), config.node()),
                 shared.journal(), clock, DeliveryTiming.DEFAULT));
         var requirements = checkRequirements(shared);
+        var inspection = config.witness()
+                ? Optional.<Inspection>empty()
+                : Optional.of(
+                        keep(new Inspection(config.node(), shared.journal(), shared.stock(), clock, ending::because)));
         keep(new FirstBarrier(shared.journal(), () -> catchUp(shared.journal()), () -> {
+            inspection.ifPresent(Inspection::start);
             begin.run();
             requirements.ifPresent(RequirementLoop::start);
             awaitUp(shared.journal());

@@ -44,7 +44,12 @@ public final class Inspection implements AutoCloseable {
             doubted.add(need);
             task.wake();
         });
-        task.start(INTERVAL, this::step);
+    }
+
+    /// Only once the node has caught up with the log. In an older state, another node may own a group that runs here,
+    /// whose ports would then seem to be taken by another program.
+    public void start() {
+        task.start(Duration.ZERO, this::step);
     }
 
     private Duration step() throws InterruptedException {

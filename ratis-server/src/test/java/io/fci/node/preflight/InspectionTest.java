@@ -40,6 +40,8 @@ class InspectionTest {
     void theClusterKnowsWhatThisMachineLacksUntilItIsThere() {
         station.hands.lacks(PROGRAM, Optional.of("has no program " + PROGRAM));
         station.up().create();
+        assertThat(lacks()).as("before the node has caught up").isEmpty();
+        inspection.start();
         station.await("it is known", () -> !lacks().isEmpty());
         assertThat(lacks()).extracting(Lack::words).containsExactly("has no program " + PROGRAM);
         assertThat(Placement.eligible(station.journal.state(), new GroupName("orders"), station.group().spec(),
