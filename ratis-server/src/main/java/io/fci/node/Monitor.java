@@ -65,6 +65,8 @@ public final class Monitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
     /// How long that stands in the notes of this node: it is an event for ever.
     private static final long NOTABLE_MILLIS = 60_000;
+    /// From then on, the guard releases the groups that another node can take.
+    private static final Duration HANDOVER_AFTER = Duration.ofSeconds(10);
     private static final long AGAIN_NANOS = 100_000_000;
     /// Checks are due, and passed, one after the other, and each would wake the loop: they are gathered for a
     /// millisecond for each so many resources.
@@ -438,7 +440,9 @@ public final class Monitor implements AutoCloseable {
             var sentence = "its daemon was away for " + tenths / 10.0 + " s"
                     + (what.resources().isEmpty()
                             ? ""
-                            : ", and its resources kept running");
+                            : unattended.compareTo(HANDOVER_AFTER) < 0
+                                    ? ", and its resources kept running"
+                                    : ", and the resources that its guard did not hand over kept running");
             LOG.warn("Node warning: message={}", sentence);
             notable.add(new Notable(sentence, now(), true));
         }

@@ -17,6 +17,7 @@ import io.fci.core.wording.Wording;
 import io.fci.server.Station;
 import io.fci.transport.guard.GroupClaim;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -68,6 +69,15 @@ class InheritanceTest {
         station.passUntil("started again", () -> station.hands.pid("orders", "web").filter(next -> next > pid)
                 .isPresent());
         assertThat(station.owned()).isEqualTo(owned);
+    }
+
+    @Test
+    void afterALongAbsenceTheWarningAllowsForAHandover() {
+        station.hands.absence = Duration.ofSeconds(18);
+        station.hands.leaveAlone();
+        back();
+        assertThat(station.monitor.notable()).containsExactly(
+                "its daemon was away for 18.0 s, and the resources that its guard did not hand over kept running");
     }
 
     @Test

@@ -59,6 +59,8 @@ public final class FakeHands implements Hands {
     private boolean held;
     /// Since the last daemon's connection ended.
     private boolean unattended;
+    /// For how long the guard has had no daemon when one returns.
+    public volatile Duration absence = Duration.ofMillis(1_500);
     private final Map<Resource, String> memos = new TreeMap<>(Comparator.comparing(Resource::toString));
     private final Map<Resource, Remaining.Main> mains = new HashMap<>();
     private List<String> unanswered = List.of();
@@ -287,7 +289,7 @@ public final class FakeHands implements Hands {
             again = held && unattended;
         }
         if (again) {
-            notifyDaemon(listener -> listener.leaseHeld(incarnation, Duration.ofMillis(1_500)));
+            notifyDaemon(listener -> listener.leaseHeld(incarnation, absence));
         }
     }
 
