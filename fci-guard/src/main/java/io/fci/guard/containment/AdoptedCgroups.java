@@ -16,7 +16,7 @@ final class AdoptedCgroups {
     private final Map<Path, Adopted> all = new ConcurrentHashMap<>();
 
     enum State {
-        RUNNING, FROZEN, KILLED
+        RUNNING, FROZEN, KILLED, RELEASED
     }
 
     record Adopted(Path cgroup, long id, OriginCgroup origin, AtomicReference<State> state) {
@@ -30,9 +30,13 @@ final class AdoptedCgroups {
         }
 
         void freeze() throws IOException {
-            if (exists()) {
-                state.set(State.FROZEN);
+            // A second write would hide a thaw from the kill.
+            if (exists() && (state.compareAndSet(State.RUNNING, State.FROZEN)
+                    || state.compareAndSet(State.KILLED, State.FROZEN))) {
                 Cgroups.setFrozen(cgroup, true);
+                if (state.get() == State.RELEASED) {
+                    Cgroups.setFrozen(cgroup, false);
+                }
             }
         }
 
@@ -50,7 +54,7 @@ final class AdoptedCgroups {
                     || awaitsKill() && !Cgroups.isFreezerSet(cgroup) && Cgroups.isPopulated(cgroup)) {
                 origin.recaptures.incrementAndGet();
             }
-            state.set(State.KILLED);
+            state.updateAndGet(last -> last == State.RELEASED ? last : State.KILLED);
         }
     }
 
@@ -99,14 +103,14 @@ final class AdoptedCgroups {
     }
 
     void release(Adopted adopted) throws IOException {
-        if (adopted.awaitsKill()) {
+        if (adopted.state().getAndSet(State.RELEASED) == State.FROZEN) {
             adopted.kill();
         }
+        Files.deleteIfExists(link(adopted));
         // The guard or the launcher may have frozen it, and its manager may use it again.
-        if (adopted.exists() && (adopted.origin().killed || adopted.state().get() == State.KILLED)) {
+        if (adopted.exists() && Cgroups.isFreezerSet(adopted.cgroup())) {
             Cgroups.setFrozen(adopted.cgroup(), false);
         }
-        Files.deleteIfExists(link(adopted));
         all.remove(adopted.cgroup());
         adopted.origin().changed();
     }

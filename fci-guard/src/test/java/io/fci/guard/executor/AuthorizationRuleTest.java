@@ -33,13 +33,13 @@ class AuthorizationRuleTest {
             "requireUnits", "requireInterface", "requirePort", "has", "marked", "target", "cutOff", "probe", "look",
             "awaitNews", "onRouteChange", "rest", "descriptors", "isFrozen", "isEmpty", "isNodeFrozen", "usesIoUring",
             "isEmptyExcept", "isQuiet", "isFreeOfIoUring", "recaptures", "cpuMicros", "describeTask",
-            "hasForeignCgroup", "hasOutsideService", "hasUntrackedWork",
+            "hasForeignCgroup", "hasOutsideService", "hasUntrackedWork", "mayEscapeFreeze", "adoptedCgroups", "threads",
             "onForeignCgroup", "awaitApplied", "pid", "ended", "collect",
             "strange", "equals",
             "listen", "extensionMillis", "clock", "warmUp");
     private static final Set<String> STOPS = Set.of("kill", "killAll", "interrupt", "endExamination", "remove",
             "removeAll", "removeMarked", "close", "end", "freeze", "killUngrouped", "killSpawnedWhileFrozen",
-            "forgetAddresses", "forgetSourceRoutes", "setServiceRecorded");
+            "forgetAddresses", "forgetSourceRoutes", "setServiceRecorded", "freezeAdopted");
     /// These take the authorizer along, and use it for each route or packet.
     private static final Set<String> DELEGATES = Set.of("setRoutes", "restoreSourceRoutes", "tickle");
 

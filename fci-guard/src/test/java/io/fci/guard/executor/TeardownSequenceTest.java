@@ -117,12 +117,14 @@ class TeardownSequenceTest implements TeardownSequence.Listener {
         assertThat(told).anyMatch(each -> each.startsWith("fence"));
     }
 
-    @Test
-    void aGroupWithIoUringIsKilledWhileAnotherFreezeIsAwaited() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aContainerOrAGroupWithIoUringIsKilledWhileAnotherFreezeIsAwaited(boolean container) throws Exception {
         open(LEASE, true, false);
         guard.succeed(new HandsRequest.Open(OTHER, LEASE));
         machine.hung.add(DB_ID);
-        machine.withIoUring.add(OpenEpoch.id(OTHER));
+        (container ? List.of(machine.foreign, machine.adopted) : List.of(machine.withIoUring))
+                .forEach(groups -> groups.add(OpenEpoch.id(OTHER)));
         begin();
         until("it is killed without a step of the teardown", () -> machine.count("freezers.kill") == 1);
     }

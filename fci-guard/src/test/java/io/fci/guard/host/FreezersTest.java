@@ -441,6 +441,16 @@ class FreezersTest {
     }
 
     @Test
+    void aScopeThatTheLauncherHasFrozenIsThawedWhenItIsReleased() throws Exception {
+        var scoped = scoped(IDLE);
+        Cgroups.setFrozen(top.resolve("own.scope"), true);
+        scoped.destroyForcibly().waitFor();
+        Deadline.until("it is released", TIMEOUT_MILLIS,
+                () -> freezers.isEmpty(ORDERS) && !freezers.hasForeignCgroup(ORDERS));
+        assertThat(Cgroups.isFreezerSet(top.resolve("own.scope"))).isFalse();
+    }
+
+    @Test
     void aRingInAScopeIsFound() throws Exception {
         var script = Files.writeString(run.resolve("ring.py"), RING);
         var user = scoped("echo; exec /usr/bin/python3 " + script + " descriptor");

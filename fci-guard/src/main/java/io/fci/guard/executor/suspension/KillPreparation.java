@@ -63,9 +63,9 @@ final class KillPreparation {
     /// @return whether a freeze is still awaited
     boolean step() {
         for (var open = unscanned.poll(); open != null; open = unscanned.poll()) {
-            if (!scan(open, () -> true)) {
+            if (!scan(open, () -> true) || freezers.hasForeignCgroup(open.id())) {
                 kill(open);
-            } else if (crowded || freezers.hasForeignCgroup(open.id())) {
+            } else if (crowded) {
                 end(open);
             } else {
                 freezing.add(open);
@@ -75,13 +75,15 @@ final class KillPreparation {
         return !freezing.isEmpty();
     }
 
-    /// @param isStillFrozen false once a thaw has begun
+    /// @param isFrozen false from the beginning of a thaw until the next freeze is written
     /// @return whether the group is free of io_uring
-    boolean scan(OpenEpoch open, BooleanSupplier isStillFrozen) {
+    boolean scan(OpenEpoch open, BooleanSupplier isFrozen) {
         long writes = open.freezerWrites();
         long recaptures = freezers.recaptures(open.id());
         try {
-            if (!open.isScanned(recaptures) && freezers.isFreeOfIoUring(open.id()) && isStillFrozen.getAsBoolean()) {
+            // A thaw that began before the count was read has unlisted the group.
+            if (isFrozen.getAsBoolean() && !open.isScanned(recaptures) && freezers.isFreeOfIoUring(open.id())
+                    && isFrozen.getAsBoolean()) {
                 // An earlier verification does not cover a process that has been recaptured since.
                 open.markFreezeVerified(-1);
                 open.markScanned(writes, recaptures);
@@ -92,7 +94,7 @@ final class KillPreparation {
         return open.isScanned(recaptures);
     }
 
-    /// This group must exit, so it does not wait for the freezes of others.
+    /// No freeze makes this group quiet, so it does not wait for the freezes of others.
     private void kill(OpenEpoch open) {
         try {
             freezers.kill(open.id());
