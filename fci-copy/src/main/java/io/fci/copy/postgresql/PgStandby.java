@@ -26,6 +26,7 @@ final class PgStandby implements PgStage {
     private static final long DIAGNOSIS_MILLIS = 2_000;
     private static final long RESTART_MILLIS = 60_000;
     private static final long STUCK_MILLIS = 30_000;
+    private static final long HUNG_RECEIVER_MILLIS = 10_000;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final PgDriver driver;
@@ -39,8 +40,8 @@ final class PgStandby implements PgStage {
     private long furthest;
     /// Since when the primary has answered that it is ahead.
     private long behindSince = NEVER;
-    /// The receiver at that time.
-    private String behindReceiver = "";
+    /// When the receiver last changed.
+    private long receiverSince;
     private long askedAt = Long.MIN_VALUE / 2;
     private String problem = "";
 
@@ -103,6 +104,7 @@ final class PgStandby implements PgStage {
         replayedAt = next.replayed() != row.replayed() ? now : replayedAt;
         streamedAt = next.received() > furthest ? now : streamedAt;
         furthest = Math.max(furthest, next.received());
+        receiverSince = next.receiver().equals(row.receiver()) ? receiverSince : now;
         row = next;
         seen.enter(CopyReport.Phase.STANDBY);
         seen.position = new CopyPosition(seen.position.term(), row.end());
@@ -211,12 +213,11 @@ final class PgStandby implements PgStage {
         if (answer.isEmpty()) {
             return CopyDriver.IDLE_MILLIS;
         }
-        behindReceiver = behindSince == NEVER ? row.receiver() : behindReceiver;
         behindSince = answer.get().equals("behind") ? Math.min(behindSince, now) : NEVER;
         problem = behindSince == NEVER ? "" : "it reaches the primary but does not stream from it; see its log";
         boolean stuck = behindSince <= now - STUCK_MILLIS;
         // The replay replaces the receiver after each damaged record, so one that stays is no reason for a clone.
-        if (stuck && !row.receiver().isEmpty() && row.receiver().equals(behindReceiver)) {
+        if (stuck && !row.receiver().isEmpty() && now - receiverSince >= HUNG_RECEIVER_MILLIS) {
             System.err.println("fci-copy: the WAL receiver makes no progress; restarting the server");
             return driver.shutDown(0, now, driver::open);
         }

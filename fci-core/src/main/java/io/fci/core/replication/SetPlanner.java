@@ -1,6 +1,7 @@
 package io.fci.core.replication;
 
 import io.fci.core.command.Command;
+import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Sorted;
@@ -34,7 +35,7 @@ public final class SetPlanner {
     private record Mark(long offset, long since) {}
 
     /// @param offset that the copy has to reach first: one that hangs is not far behind on a quiet database
-    private record HoldDown(long until, long millis, long offset) {}
+    private record HoldDown(long until, long millis, String dataId, long offset) {}
 
     /// Takes a status that has just arrived. Time alone judges no copy, because an old status says nothing about it.
     ///
@@ -61,7 +62,7 @@ public final class SetPlanner {
                             .standbyTimeoutMillis()
                     && next.details().commitsWait()) {
                 slow.add(node);
-                holdDown(node, offset, now);
+                holdDown(node, id, offset, now);
             }
         });
         long least = standbys.values().stream().mapToLong(this::flushed).min().orElse(offset);
@@ -84,12 +85,12 @@ public final class SetPlanner {
     }
 
     /// Each relapse doubles the time until the copy may join again, because it stalls every client.
-    private void holdDown(NodeName node, long offset, long now) {
+    private void holdDown(NodeName node, String dataId, long offset, long now) {
         var last = holdDowns.get(node);
         long millis = last == null || now - last.until() > MAX_HOLD_DOWN_MILLIS
                 ? MIN_HOLD_DOWN_MILLIS
                 : Math.min(MAX_HOLD_DOWN_MILLIS, last.millis() * (now < last.until() ? 1 : 2));
-        holdDowns.put(node, new HoldDown(now + millis, millis, offset));
+        holdDowns.put(node, new HoldDown(now + millis, millis, dataId, offset));
     }
 
     private long flushed(String dataId) {
@@ -124,10 +125,12 @@ public final class SetPlanner {
     }
 
     private boolean mayJoin(State state, Group group, NodeName node, boolean blocked, long now) {
-        long flushed = CopyStates.report(state, group, node).map(report -> flushed(report.dataId())).orElse(-1L);
+        var dataId = CopyStates.report(state, group, node).map(CopyReport::dataId);
+        long flushed = dataId.map(this::flushed).orElse(-1L);
         var holdDown = holdDowns.get(node);
         // Even waiting commits gain nothing from a copy that is still where it was dropped.
-        if (flushed < (holdDown == null ? 0 : holdDown.offset())) {
+        if (flushed < 0 || (holdDown != null && holdDown.dataId().equals(dataId.orElseThrow())
+                && flushed < holdDown.offset())) {
             return false;
         }
         return blocked || (status.orElseThrow().position().offset() - flushed < MAX_JOIN_LAG_BYTES
