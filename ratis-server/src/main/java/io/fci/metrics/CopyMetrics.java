@@ -36,7 +36,7 @@ final class CopyMetrics {
                 row -> labels(row.group(), row.copy().node()), row -> MetricWriter.flag(row.copy().isComplete()));
         var replicated = parents.stream().filter(group -> group.spec().role().isPresent()).toList();
         out.gauges("fci_group_commits_waiting",
-                "1 if commits wait because too few copies acknowledge them. Labels: group.",
+                "1 if commits wait because too few copies store them. Labels: group.",
                 replicated,
                 group -> Labels.of("group", group.name().value()),
                 group -> MetricWriter.flag(CopySummary.waitingCommits(state, group).isPresent()));

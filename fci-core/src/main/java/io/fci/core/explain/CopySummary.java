@@ -39,6 +39,9 @@ public final class CopySummary {
             return Optional.empty();
         }
         var owner = group.owner().orElseThrow().node();
+        if (hasStalledPrimary(state, group)) {
+            return Optional.of("commits wait, because the primary's data volume on " + owner + " does not respond");
+        }
         boolean absent = SetChoice.needsAbsentMember(state, group);
         if (!absent
                 && CopyStates.report(state, group, owner).filter(report -> report.details().commitsWait()).isEmpty()) {
@@ -51,10 +54,14 @@ public final class CopySummary {
                         .collect(Collectors.joining("; ")));
     }
 
+    /// An asynchronous server may answer from its memory, so its stall proves nothing about its commits.
+    public static boolean hasStalledPrimary(State state, Group group) {
+        return !CopyStates.policy(group).asynchronous()
+                && group.owner().filter(owner -> CopyStates.isStalled(state, group, owner.node())).isPresent();
+    }
+
     /// The copies that are not as they should be.
     public static List<String> incomplete(State state, Group group) {
-        return CopyView.of(state, group).stream().filter(copy -> !copy.isComplete()
-                || CopyStates.report(state, group, copy.node()).flatMap(CopyView::volumeFault).isPresent())
-                .map(CopyView::sentence).toList();
+        return CopyView.of(state, group).stream().filter(copy -> !copy.isComplete()).map(CopyView::sentence).toList();
     }
 }

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 ///
 /// @param inSync the log knows that it has every acknowledged commit, whether or not it runs
 /// @param detail may be empty
-public record CopyView(NodeName node, Role role, Condition condition, boolean inSync, String detail) {
+public record CopyView(NodeName node, Role role, Condition condition, boolean inSync, boolean volumeWorks,
+        String detail) {
     /// The names are part of the API.
     public enum Role {
         /// Of a group that runs on every node.
@@ -44,7 +45,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
 
     /// Whether it is as good as it gets.
     public boolean isComplete() {
-        return condition == Condition.ONLINE || condition == Condition.IN_SYNC;
+        return volumeWorks && (condition == Condition.ONLINE || condition == Condition.IN_SYNC);
     }
 
     private static CopyView of(State state, Group group, Group child) {
@@ -74,10 +75,11 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                 killAtExpiry(state, group, child).map(when -> when + ", which loses what it has not written to disk"));
         return new CopyView(node, group.spec().everyNode() ? Role.NONE : owns ? Role.PRIMARY : Role.STANDBY, condition,
                 copy.isInSync() && !CopyStates.policy(group).asynchronous() && !hasOtherData(copy),
+                report.flatMap(CopyView::volumeFault).isEmpty(),
                 details.flatMap(Optional::stream).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")));
     }
 
-    static Optional<String> volumeFault(CopyReport report) {
+    private static Optional<String> volumeFault(CopyReport report) {
         return switch (report.details().volume()) {
             case WORKS -> Optional.empty();
             case STALLED -> Optional.of("its data volume does not respond");

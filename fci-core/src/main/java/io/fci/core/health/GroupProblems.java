@@ -51,7 +51,10 @@ final class GroupProblems {
         var found = new GroupProblems(state, times, group);
         var requirement = RequirementResults.warning(state, group);
         var commitsWait = CopySummary.waitingCommits(state, group);
-        if (commitsWait.isPresent()) {
+        if (commitsWait.isPresent() && CopySummary.hasStalledPrimary(state, group)) {
+            found.add(ProblemCode.COMMITS_WAIT, Problem.UNKNOWN, "is stalled: " + commitsWait.get(),
+                    "repair the storage; the group fails over once the volumes of enough other copies work");
+        } else if (commitsWait.isPresent()) {
             found.add(ProblemCode.COMMITS_WAIT, Problem.UNKNOWN, "is stalled: " + commitsWait.get(),
                     ChildGroups.of(state, group).stream().flatMap(child -> found.resumption(child).stream())
                             .findFirst().orElse("bring a copy back") + ", or lower replication.min_copies");
@@ -237,6 +240,9 @@ final class GroupProblems {
     }
 
     private String remedy(CopyView copy) {
+        if (!copy.volumeWorks()) {
+            return "repair the data volume on " + copy.node();
+        }
         return switch (copy.condition()) {
             case KEPT -> "salvage what you need on " + copy.node() + "; then 'fci rebuild " + name + " " + copy.node()
                     + "' erases it";

@@ -56,9 +56,9 @@ public enum ProblemCode {
     RESOURCE_EXITED(Severity.WARNING),
     /// No other node could take the group over.
     NO_STANDBY(Severity.WARNING),
-    /// Too few [copies](replication.md) of the group's data acknowledge commits.
+    /// Too few [copies](replication.md) of the group's data acknowledge commits, or the primary's volume has stalled.
     COMMITS_WAIT(Severity.CRITICAL),
-    /// A copy is not in sync, or a service on every node does not run on one of them.
+    /// A copy is not in sync, its volume does not work, or a service on every node does not run on one of them.
     COPY_INCOMPLETE(Severity.WARNING),
     /// The group stays on a node that fails a [requirement](requirements.md).
     REQUIREMENT_FAILED(Severity.CRITICAL),

@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.command.Command;
 import io.fci.core.explain.CopySummary;
+import io.fci.core.health.ClusterHealth;
+import io.fci.core.health.Problem;
+import io.fci.core.health.ProblemCode;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
@@ -24,6 +27,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// When the supervisors kill a copy whose volume is stalled. The primary is on a.
 class StalledVolumeTest {
@@ -70,6 +75,23 @@ class StalledVolumeTest {
         assertThat(killed.get(A)).contains("data volume");
     }
 
+    private List<ProblemCode> problems() {
+        return ClusterHealth.Survey.of(cluster.state).problems().stream().map(Problem::code).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStallIsAHealthProblemUntilItEnds(boolean asynchronous) {
+        create(OptionalInt.empty(), asynchronous);
+        assertThat(problems()).isEmpty();
+        stall(1, B);
+        assertThat(problems()).containsExactly(ProblemCode.COPY_INCOMPLETE);
+        stall(1, A, B, C);
+        assertThat(problems()).containsExactly(asynchronous ? ProblemCode.COPY_INCOMPLETE : ProblemCode.COMMITS_WAIT);
+        stall(1);
+        assertThat(problems()).isEmpty();
+    }
+
     @Test
     void aKilledPrimaryIsReportedAsStoppedBeforeItsExit() {
         create(OptionalInt.empty(), false);
@@ -107,6 +129,25 @@ class StalledVolumeTest {
         var dropped = sets.getFirst().contains(B) ? C : B;
         followers.put(ids.get(dropped), new CopyStatus.Follower(offset, offset));
         assertThat(waitForCommits(own, offset, followers)).first().matches(set -> set.contains(dropped));
+    }
+
+    @Test
+    void aRebuiltMemberThatCommitsNeedJoinsAlthoughItIsBehind() {
+        create(OptionalInt.of(3), false);
+        var own = cluster.hosts.get(A).copy.status();
+        var standby = cluster.hosts.get(B).copy.status();
+        supervisors.get(B).observe(cluster.db(), new CopyStatus("rebuilt", standby.phase(), "clone", standby.position(),
+                standby.offer(), "", standby.details(), standby.primary()), cluster.now);
+        cluster.apply(supervisors.get(B).report(cluster.state, cluster.db(), Replication.Secret.NONE, cluster.now)
+                .orElseThrow());
+        var followers = new TreeMap<>(own.primary().orElseThrow().followers());
+        var position = followers.remove(standby.dataId());
+        long offset = own.position().offset() + 1_000;
+        assertThat(waitForCommits(own, offset, followers)).isEmpty();
+
+        followers.put("clone", position);
+        waitForCommits(own, offset, followers);
+        assertThat(cluster.db().replication().members()).containsEntry(B, "clone");
     }
 
     /// @return the sets that the primary has proposed in five seconds
