@@ -18,5 +18,6 @@ public interface CopyDriver {
     long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure;
 
     /// Shuts the server down in order, for as long as that takes: the daemon kills what exceeds the stop timeout.
+    /// A primary that can be killed without a loss may give up earlier, because its clients wait.
     void stop() throws IOException, InterruptedException;
 }

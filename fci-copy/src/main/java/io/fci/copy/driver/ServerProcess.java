@@ -2,6 +2,7 @@ package io.fci.copy.driver;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// The server of a copy. It prints to the copy's output.
@@ -43,6 +44,11 @@ public final class ServerProcess {
 
     public void awaitExit() throws InterruptedException {
         process.waitFor();
+    }
+
+    /// @return whether it has exited
+    public boolean awaitExit(long millis) throws InterruptedException {
+        return process.waitFor(millis, TimeUnit.MILLISECONDS);
     }
 
     /// Returns when the process and its descendants have exited. The daemon kills a copy that this keeps silent.

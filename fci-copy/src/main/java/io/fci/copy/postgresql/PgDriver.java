@@ -203,6 +203,11 @@ public final class PgDriver implements CopyDriver {
         endChecks();
         if (server.isPresent()) {
             server().shutDown();
+            // A node without a daemon stops its primary this way, and a shutdown waits even for a hung archiver.
+            if (server().isSynchronousPrimary && !server().process.awaitExit(PgPrimary.SHUTDOWN_MILLIS)) {
+                System.err.println("fci-copy: the primary's shutdown takes too long; killing it");
+                server().kill();
+            }
             server().process.awaitExit();
             noteFinalPosition();
         }

@@ -21,7 +21,7 @@ final class PgPrimary implements PgStage {
     /// For work that is cancelled when it is no longer needed.
     static final Duration UNBOUNDED = Duration.ofDays(3_650);
     /// A kill loses no commit: the standbys have them all, or else the successor has to reach the final position.
-    private static final long SHUTDOWN_MILLIS = 5_000;
+    static final long SHUTDOWN_MILLIS = 5_000;
     /// The next primary is being promoted meanwhile, and only then is there anything to follow.
     private static final long RESTART_DELAY_MILLIS = 500;
     /// More than the buffers of a socket, so that only a standby that cannot keep up is disconnected.
@@ -76,6 +76,7 @@ final class PgPrimary implements PgStage {
             return demote(driver, asynchronousTerm, now);
         }
         asynchronousTerm = termIfAsynchronous(lead.get());
+        driver.server().isSynchronousPrimary = asynchronousTerm.isEmpty();
         driver.health().lead(lead.get());
         if (lead.get().set().version() == firstVersion) {
             // No copy follows until the log has the fork, and that changes the set.

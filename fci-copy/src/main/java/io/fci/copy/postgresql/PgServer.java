@@ -24,6 +24,8 @@ final class PgServer {
     final PgConfig config;
     final ServerProcess process;
     final int port;
+    /// The other members of its set have every commit, and its successor waits for its exit.
+    boolean isSynchronousPrimary;
     private final PgLayout layout;
     private @Nullable PgSession control;
     private long configuredAt;
