@@ -104,6 +104,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -135,6 +136,8 @@ public final class FciServer implements AutoCloseable {
     private final PausableClock timers = new PausableClock(clock);
     private final FatalExit ending = new FatalExit();
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+    /// Each starts a task that would draw false conclusions from an old state.
+    private final List<Runnable> observers = new ArrayList<>();
 
     /// Why the daemon cannot serve: one sentence that names the thing and the way out.
     public static final class CannotServe extends Exception {
@@ -419,13 +422,15 @@ public final class FciServer implements AutoCloseable {
     private void observeHost(Shared shared, NodeLife life, Others others, Monitor monitor) {
         var clusterId = config.peerId().toString();
         shared.networks().start(life::network, ending::because);
+        observers.add(keep(new Inspection(config.node(), shared.journal(), shared.stock(), clock,
+                ending::because))::start);
         var probes = keep(new ProbeLoop(config.node(), shared.journal(), new GuardProbes(shared.guard()),
                 shared.units(), timers, ending::because));
         monitor.beforeRelease(probes::withProbes);
         keep(new WatchdogUnitReporter(config.node(), shared.journal(), shared.units()::hasWatchdog, ending::because));
         keep(new Telling(config.node(), clusterId, shared.journal(), shared.network(), clock, ending::because));
-        keep(new Sights(config.node(), shared.journal(), shared.guard(), clock, others, Hardware::ofThisMachine,
-                ending::because));
+        observers.add(keep(new Sights(config.node(), shared.journal(), shared.guard(), clock, others,
+                Hardware::ofThisMachine, ending::because))::start);
     }
 
     private Optional<RequirementLoop> checkRequirements(Shared shared) {
@@ -465,12 +470,8 @@ public final class FciServer implements AutoCloseable {
                 new Notification.Origin(config.clusterId().toString(), config.clusterName(), config.node()),
                 shared.journal(), clock, DeliveryTiming.DEFAULT));
         var requirements = checkRequirements(shared);
-        var inspection = config.witness()
-                ? Optional.<Inspection>empty()
-                : Optional.of(
-                        keep(new Inspection(config.node(), shared.journal(), shared.stock(), clock, ending::because)));
         keep(new FirstBarrier(shared.journal(), () -> catchUp(shared.journal()), () -> {
-            inspection.ifPresent(Inspection::start);
+            observers.forEach(Runnable::run);
             begin.run();
             requirements.ifPresent(RequirementLoop::start);
             awaitUp(shared.journal());

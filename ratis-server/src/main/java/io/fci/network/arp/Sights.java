@@ -85,6 +85,12 @@ public final class Sights implements AutoCloseable {
         this.watchers = watchers;
         this.hardware = hardware;
         this.task = new BackgroundTask("sights", fatal).wakeOn(journal.changes(_ -> true)).debounced(this::debounce);
+    }
+
+    /// Once the node has caught up with the log, and before it starts a group. An address that is online by then was
+    /// started and verified by an earlier daemon.
+    public void start() {
+        done.addAll(Sought.on(self, journal.state()));
         task.start(debounce(), () -> {
             var state = journal.state();
             if (delay.defers(state, clock.monotonicNanos() / 1_000_000)) {

@@ -69,6 +69,7 @@ class SightsTest {
     @Test
     void aBugDoesNotEndTheLoopSilently() {
         bug = true;
+        sights.start();
         station.up().create();
         station.await("the fault is told", () -> {
             station.pass(100);
@@ -97,6 +98,7 @@ class SightsTest {
     void thatAllSeeItIsPutOnRecordOnce() {
         sees.put(Station.N2, RIGHT);
         sees.put(Station.N3, new Seen(Optional.of(HERE), Optional.of(HERE)));
+        sights.start();
         station.up().create();
         assertThat(Wording.of(awaitEvent("ADDRESS_SEEN")))
                 .startsWith("n2, n3 confirmed ip of orders on n1 (" + HERE + ")")
@@ -110,9 +112,21 @@ class SightsTest {
     }
 
     @Test
+    void anAddressOfAnEarlierDaemonIsNotConfirmedAgain() {
+        sees.put(Station.N2, RIGHT);
+        station.up().create().awaitOnline();
+        sights.start();
+        for (int i = 0; i < 10; i++) {
+            station.pass(1_000);
+        }
+        assertThat(asked).isZero();
+    }
+
+    @Test
     void itIsAnnouncedUntilTheyAgree() {
         sees.put(Station.N2, ELSEWHERE);
         sees.put(Station.N3, RIGHT);
+        sights.start();
         station.up().create();
         station.await("two more announcements", () -> {
             station.pass(100);
@@ -127,6 +141,7 @@ class SightsTest {
     void whoNeverAgreesIsNamedWithWhatItSees() {
         sees.put(Station.N2, new Seen(Optional.of(HERE), Optional.of("02:00:00:00:00:09")));
         sees.put(Station.N3, RIGHT);
+        sights.start();
         station.up().create();
         assertThat(Wording.of(awaitEvent("ADDRESS_SEEN_ELSEWHERE")))
                 .contains(": n2 remembers it at 02:00:00:00:00:09; seen there by n3");
@@ -135,6 +150,7 @@ class SightsTest {
 
     @Test
     void whereNobodyCanLookNothingIsSaid() {
+        sights.start();
         station.up().create();
         station.await("they were asked", () -> {
             station.pass(100);
@@ -147,6 +163,7 @@ class SightsTest {
     @Test
     void anotherStartIsLookedForAgain() {
         sees.put(Station.N2, RIGHT);
+        sights.start();
         station.up().create();
         awaitEvent("ADDRESS_SEEN");
         int before = asked;
