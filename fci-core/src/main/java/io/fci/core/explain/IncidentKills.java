@@ -44,7 +44,7 @@ final class IncidentKills {
         }
         var clauses = new ArrayList<String>();
         byReason.entrySet().stream().limit(MAX_REASONS).forEach(each -> clauses
-                .add("killed " + names(each.getValue()) + " because " + KillRemedies.explain(each.getKey())));
+                .add(effect(state, each.getValue()) + " because " + KillRemedies.explain(each.getKey())));
         if (byReason.size() > MAX_REASONS) {
             clauses.add("'fci history --steps' has the reasons of the other groups");
         }
@@ -54,6 +54,21 @@ final class IncidentKills {
         operations.stream().filter(IncidentKills::isUnexplainedExpiry).findFirst()
                 .flatMap(operation -> reportOfNode(state, incident, operation, cause)).ifPresent(clauses::add);
         return clauses;
+    }
+
+    /// The server of a replicated group belongs to its copy, which may well have survived.
+    private static String effect(State state, List<GroupName> groups) {
+        var replicated = groups.stream()
+                .filter(name -> state.group(name).flatMap(group -> group.spec().role()).isPresent()).toList();
+        var others = groups.stream().filter(name -> !replicated.contains(name)).toList();
+        var effects = new ArrayList<String>();
+        if (!others.isEmpty()) {
+            effects.add("killed " + names(others));
+        }
+        if (!replicated.isEmpty()) {
+            effects.add("ended the primary role of " + names(replicated));
+        }
+        return String.join(" and ", effects);
     }
 
     private static Optional<Message> reason(Message message) {

@@ -103,7 +103,10 @@ public final class CopyStates {
         if (state.node(node).filter(Node::isUp).isEmpty()) {
             return Optional.of(MessageCode.COPY_NODE_DOWN.of(node));
         }
-        var report = report(state, group, node).filter(each -> each.phase() != CopyReport.Phase.STOPPED);
+        var report = report(state, group, node).filter(each -> each.phase() != CopyReport.Phase.STOPPED)
+                // A copy reports once before it has read its ID.
+                .filter(each -> !(Feature.VOLUME_PROBES.isIn(state) && each.phase() == CopyReport.Phase.STARTING
+                        && each.dataId().isEmpty()));
         if (report.isPresent() && !report.get().dataId().equals(group.replication().copy(node).dataId())) {
             return Optional.of(MessageCode.COPY_DATA_REPLACED.of());
         }

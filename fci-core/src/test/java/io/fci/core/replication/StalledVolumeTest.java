@@ -15,6 +15,7 @@ import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
 import io.fci.core.state.CopyReport.Volume;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Replication;
 import io.fci.core.status.CopyStates;
@@ -100,6 +101,17 @@ class StalledVolumeTest {
         supervisors.get(A).report(cluster.state, cluster.db(), Replication.Secret.NONE, cluster.now)
                 .ifPresent(cluster::apply);
         assertThat(CopyStates.isIn(cluster.state, cluster.db(), A, Phase.STOPPED)).isTrue();
+    }
+
+    @Test
+    void aRestartedCopyHasNotLostItsDataBeforeItHasReadItsId() {
+        create(OptionalInt.empty(), false);
+        var own = cluster.hosts.get(B).copy.status();
+        supervisors.get(B).observe(cluster.db(), new CopyStatus("restarted", Phase.STARTING, "", CopyPosition.UNKNOWN,
+                Optional.empty(), "", own.details(), Optional.empty()), cluster.now);
+        cluster.apply(supervisors.get(B).report(cluster.state, cluster.db(), Replication.Secret.NONE, cluster.now)
+                .orElseThrow());
+        assertThat(CopyStates.absence(cluster.state, cluster.db(), B)).contains(MessageCode.COPY_STOPPED.of());
     }
 
     @Test

@@ -68,6 +68,14 @@ class IncidentSummariesTest {
                         "killed web because the suspension exceeded its limit (remedy: raise suspend_limit)");
     }
 
+    @Test
+    void aReplicatedGroupLosesOnlyItsRoleAtTheLimit() {
+        assertThat(only("set suspend_limit 30s", "group db resources pg=postgresql:a ip=10.77.0.51/24<-pg", "settle db",
+                "killed db limit_exceeded no_quorum 30s").summary())
+                .contains("ended the primary role of db because the suspension exceeded its limit")
+                .doesNotContain("killed");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"ended a no_quorum 1s", "ended a no_quorum 1s common", "rejoins a no_quorum 1s"})
     void theEndOfTheIncarnationNamesTheObstacles(String end) {
