@@ -3,7 +3,7 @@
 Usage: machines.py RECORDING GROUP NODES ADDRESS[,ADDRESS6] NODE=NAMESPACE-FILE=CGROUP...
 
 CGROUP: the parent of the node's groups. NODES: where each node's directory with its init.pid is: a machine whose first process
-is gone has crashed, and then what its namespaces still contain is nowhere.
+has begun to exit has crashed, and then what its namespaces still contain is nowhere.
 
 The recording has one line for each time that a machine had something, "address <node> 0 <ns> <ns>" or "place <node> <epoch> <ns> <ns>":
 surely had it from the first to the second of the two, the end of the first look that saw it and the begin of the last one that did. Prints
@@ -24,6 +24,7 @@ DUMP = 0x301
 IFA_ADDRESS, IFA_LOCAL = 1, 2
 CLONE_NEWNET = 0x40000000
 EVERY_SECONDS = 0.005
+PF_EXITING = 0x4
 
 
 def now():
@@ -47,7 +48,9 @@ class Machine:
             with open(self.init, encoding="ascii") as f:
                 pid = f.read().strip()
             with open(f"/proc/{pid}/stat", encoding="ascii", errors="replace") as f:
-                return f.read().rsplit(")", 1)[1].split()[0] not in "ZX"
+                fields = f.read().rsplit(")", 1)[1].split()
+            # The first process kills all others, and becomes a zombie only when they have released their memory.
+            return fields[0] not in "ZX" and not int(fields[6]) & PF_EXITING
         except (OSError, IndexError):
             return False
 
