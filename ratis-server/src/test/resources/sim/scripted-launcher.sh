@@ -79,7 +79,7 @@ trap() {
     set_freezers() { record "freezers $1"; }
     kill_frozen_units() { record "kill units" && [[ $in_units == true ]]; }
     end_groups() { record "kill groups"; }
-    remove_groups() { record remove groups "${@#"$CGROUP"/}"; }
+    remove_groups() { shift && record remove groups "${@#"$CGROUP"/}"; }
     remove_addresses() { record "remove addresses"; }
     clear_up() { rm -f "$RUN"/{suspendable,killed,addresses}/*; }
 }

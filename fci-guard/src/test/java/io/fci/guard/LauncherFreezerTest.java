@@ -29,6 +29,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("thorough")
 class LauncherFreezerTest {
     private static final long HOUR = 360_000;
+    /// Read by the launcher's shell. While the file `slow` exists, no cgroup can be removed, and the fifth attempt
+    /// waits.
+    private static final String SLOW_EXIT = """
+            find() {
+                [[ -e $RUN/slow ]] && ((++attempts < 5)) && return 1
+                while [[ -e $RUN/slow ]]; do sleep 0.05; done
+                command find "$@"
+            }
+            """;
 
     /// The launcher delays the kill of an adopted cgroup only if its files are in memory.
     @TempDir(factory = InMemory.class)
@@ -50,10 +59,11 @@ class LauncherFreezerTest {
                 "cluster.name=freezer%d\nnode=a\nrun=%s\n".formatted(ProcessHandle.current().pid(), home));
         var named = home.resolve("cgroup");
         // A background job has no standard input, so the lines come through descriptor 9.
-        launcher = new ProcessBuilder("/bin/bash", "-c", "exec 9<&0 && exec \"$@\"", "-",
+        var builder = new ProcessBuilder("/bin/bash", "-c", "exec 9<&0 && exec \"$@\"", "-",
                 Path.of("src/main/dist/fci-launcher").toAbsolutePath().toString(), "--settings", settings.toString(),
-                "/bin/bash", "-c", "echo $4 > " + named + "; exec cat <&9 >&250", "guard")
-                .redirectError(home.resolve("log").toFile()).start();
+                "/bin/bash", "-c", "echo $4 > " + named + "; exec cat <&9 >&250", "guard");
+        builder.environment().put("BASH_ENV", Files.writeString(home.resolve("env"), SLOW_EXIT).toString());
+        launcher = builder.redirectError(home.resolve("log").toFile()).start();
         Deadline.until("the guard runs", 20_000, () -> Files.exists(named) && Files.size(named) > 0);
         cgroup = Path.of(Files.readString(named).strip());
         send("D " + (uptime() + HOUR));
@@ -173,6 +183,28 @@ class LauncherFreezerTest {
                     () -> Shell.run("ip", "address", "show", "to", address).isBlank());
             assertThat(orders.isAlive()).isTrue();
         } finally {
+            Shell.tryRun("ip", "address", "delete", address + "/32", "dev", "lo");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theAddressesDoNotWaitForASlowExit(boolean guardHangs) throws Exception {
+        var address = "127.201.77.10";
+        group("orders", "");
+        Shell.run("ip", "address", "add", address + "/32", "dev", "lo");
+        var slow = Files.createFile(home.resolve("slow"));
+        try {
+            Files.writeString(Files.createDirectory(home.resolve("addresses")).resolve(address), "lo\n");
+            if (guardHangs) {
+                send("D " + uptime());
+            } else {
+                Shell.run("kill", "-KILL", Files.readString(home.resolve("guard.pid")).strip());
+            }
+            Deadline.until("the address is gone", 4_000,
+                    () -> Shell.run("ip", "address", "show", "to", address).isBlank());
+        } finally {
+            Files.delete(slow);
             Shell.tryRun("ip", "address", "delete", address + "/32", "dev", "lo");
         }
     }

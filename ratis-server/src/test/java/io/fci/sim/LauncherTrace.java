@@ -261,8 +261,8 @@ final class LauncherTrace implements LauncherModel.Machine {
     @Override
     public void startRemoval(boolean groups) {
         removing = true;
-        expect("remove groups" + (groups ? killedCgroups() : ""));
         expect("remove addresses");
+        expect("remove groups" + (groups ? killedCgroups() : ""));
     }
 
     private String killedCgroups() {

@@ -181,12 +181,12 @@ final class LauncherTwin implements LauncherModel.Machine {
         var addresses = host.kernel.addresses();
         long number = ++removals;
         removing = true;
-        host.later(world.dice.between(Timeline.MILLI, 5 * Timeline.MILLI), () -> removePlaces(places,
-                LauncherModel.REMOVAL_TRIES, () -> host.later(world.addressRemovalNanos(), () -> {
+        host.later(world.dice.between(Timeline.MILLI, 5 * Timeline.MILLI),
+                () -> host.later(world.addressRemovalNanos(), () -> {
                     addresses.forEach(host.kernel::remove);
                     // The launcher remembers only its newest child.
-                    removing &= number != removals;
-                })));
+                    removePlaces(places, LauncherModel.REMOVAL_TRIES, () -> removing &= number != removals);
+                }));
     }
 
     private void removePlaces(List<EpochKey> places, int tries, Runnable then) {
