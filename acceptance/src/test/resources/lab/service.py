@@ -60,6 +60,8 @@ def start_workers(count: int) -> int:
     for _ in range(count):
         if os.fork() == 0:
             os.close(release)
+            # Otherwise the server would get too little CPU time to answer the observers.
+            os.nice(19)
             os.read(barrier, 1)
             while True:
                 pass
