@@ -41,7 +41,7 @@ public interface Freezers {
     /// Whether all processes of the node's groups belong to these.
     boolean isEmptyExcept(Set<GroupEpoch> groups) throws IOException;
 
-    /// Whether every thread of the killed group and of its adopted cgroups is gone or exiting, and no other has escaped.
+    /// Whether every thread of the killed group and of its adopted cgroups is gone or exiting, and no other is left.
     boolean isQuiet(GroupEpoch of) throws IOException;
 
     /// Grows when an escaped process has been moved back, a cgroup has been adopted, or an adopted one was not frozen

@@ -29,9 +29,9 @@
 ///   large group is frozen then even if its limit is 0. At the deadline, addresses and routes are removed. Sockets stay
 ///   open. Without this rule, a UDP server exits on EPERM, or a firewall flush exposes a duplicate address.
 /// - **S7.** After a stopped clock, only renewals sent after its detection count. Groups that can be suspended, and
-///   large ones (S6), are frozen at once, because a reply gives only a lower bound of the lost time. The others run until
-///   the corrected deadline, which the launcher gets too. Without this rule, an acknowledgement that waited throughout
-///   a takeover extends the lease.
+///   large ones (S6), are frozen at once, because a reply gives only a lower bound of the lost time. The others run
+///   until the corrected deadline, which the launcher gets too. Without this rule, an acknowledgement that waited
+///   throughout a takeover extends the lease.
 /// - **S8.** A kill never thaws. The launcher enforces each group's limit if the guard hangs. Without this rule, a
 ///   signal handler runs after the takeover.
 /// - **S9.** A killed group gets a new epoch, even if its incarnation resumes. The launcher records a kill before it
