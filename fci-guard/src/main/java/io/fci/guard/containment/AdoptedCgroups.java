@@ -45,13 +45,19 @@ final class AdoptedCgroups {
         }
 
         void kill() throws IOException {
+            kill(false);
+        }
+
+        /// @param releasedFrozen it awaited its kill when it was released
+        private void kill(boolean releasedFrozen) throws IOException {
             if (!exists()) {
                 return;
             }
             Cgroups.kill(cgroup);
             // Its manager can thaw it at any time, so the freezer is read after the kill.
             if (state.get() == State.RUNNING
-                    || awaitsKill() && !Cgroups.isFreezerSet(cgroup) && Cgroups.isPopulated(cgroup)) {
+                    || (releasedFrozen || awaitsKill()) && !Cgroups.isFreezerSet(cgroup)
+                            && Cgroups.isPopulated(cgroup)) {
                 origin.recaptures.incrementAndGet();
             }
             state.updateAndGet(last -> last == State.RELEASED ? last : State.KILLED);
@@ -104,7 +110,7 @@ final class AdoptedCgroups {
 
     void release(Adopted adopted) throws IOException {
         if (adopted.state().getAndSet(State.RELEASED) == State.FROZEN) {
-            adopted.kill();
+            adopted.kill(true);
         }
         Files.deleteIfExists(link(adopted));
         // The guard or the launcher may have frozen it, and its manager may use it again.
