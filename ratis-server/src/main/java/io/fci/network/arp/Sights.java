@@ -56,6 +56,7 @@ public final class Sights implements AutoCloseable {
     private final BackgroundTask task;
     private final Map<Sought, Open> open = new HashMap<>();
     private final Set<Sought> done = new HashSet<>();
+    private final Set<Sought> inherited = new HashSet<>();
     private GroupTable seenGroups = State.EMPTY.groups();
 
     /// One that is not settled yet.
@@ -88,9 +89,9 @@ public final class Sights implements AutoCloseable {
     }
 
     /// Once the node has caught up with the log, and before it starts a group. An address that is online by then was
-    /// started and verified by an earlier daemon.
+    /// started by an earlier daemon, which may have confirmed it. So only a disagreement about it is reported.
     public void start() {
-        done.addAll(Sought.on(self, journal.state()));
+        inherited.addAll(Sought.on(self, journal.state()));
         task.start(debounce(), () -> {
             var state = journal.state();
             if (delay.defers(state, clock.monotonicNanos() / 1_000_000)) {
@@ -171,7 +172,9 @@ public final class Sights implements AutoCloseable {
         var verdict = AddressSightings.of(machine.all(), said);
         if (verdict.agrees() || was.round() == ROUNDS) {
             settle(each);
-            report(each, was, new Report.Seen(here.get(), verdict.by(), verdict.otherwise()));
+            if (!verdict.agrees() || !inherited.contains(each)) {
+                report(each, was, new Report.Seen(here.get(), verdict.by(), verdict.otherwise()));
+            }
             return;
         }
         try {

@@ -112,14 +112,24 @@ class SightsTest {
     }
 
     @Test
-    void anAddressOfAnEarlierDaemonIsNotConfirmedAgain() {
-        sees.put(Station.N2, RIGHT);
+    void anAddressOfAnEarlierDaemonIsAnnouncedIfNeedBeButNotConfirmedAgain() {
+        sees.put(Station.N2, ELSEWHERE);
         station.up().create().awaitOnline();
         sights.start();
+        station.await("an announcement", () -> {
+            station.pass(100);
+            return announced() >= 1;
+        });
+        sees.put(Station.N2, RIGHT);
+        int before = asked;
+        station.await("another round", () -> {
+            station.pass(100);
+            return asked > before;
+        });
         for (int i = 0; i < 10; i++) {
             station.pass(1_000);
         }
-        assertThat(asked).isZero();
+        assertThat(event("ADDRESS_SEEN")).isEmpty();
     }
 
     @Test
