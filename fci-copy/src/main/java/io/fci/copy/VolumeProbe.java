@@ -10,6 +10,10 @@ import io.fci.core.state.CopyReport.Volume;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +28,9 @@ final class VolumeProbe {
     private static final long TICK_MILLIS = 500;
     private static final int STALLED_TICKS = 8;
     private static final int SILENT_TICKS = 2;
+    /// A volume is full below a fiftieth of its size, or below two WAL segments if that is less.
+    private static final int FREE_FRACTION = 50;
+    private static final long MIN_FREE_BYTES = 32L << 20;
     private static final String SILENT = "its driver waits for the data volume";
 
     private final CopyObservation seen;
@@ -32,6 +39,7 @@ final class VolumeProbe {
     private boolean syncing;
     private boolean failed;
     private boolean slow;
+    private volatile boolean full;
     private int syncingTicks;
     private int silentTicks;
 
@@ -65,8 +73,11 @@ final class VolumeProbe {
     private void probe(Path place) {
         setSyncing(true);
         try (var file = FileChannel.open(place.resolve("fci.probe"), CREATE, WRITE, DELETE_ON_CLOSE)) {
+            var store = Files.getFileStore(place);
             while (seen.volume.equals(Optional.of(place))) {
                 setSyncing(true);
+                long minFree = Math.min(MIN_FREE_BYTES, store.getTotalSpace() / FREE_FRACTION);
+                full = store.getUsableSpace() < (full ? 2 * minFree : minFree) || !takesNewFiles(place);
                 file.write(ByteBuffer.allocate(1), 0);
                 file.force(false);
                 ended(Optional.empty());
@@ -77,6 +88,17 @@ final class VolumeProbe {
             if (ended(Optional.of(e))) {
                 System.err.println("fci-copy: cannot sync a file on the data volume: " + CopyRunner.describe(e));
             }
+        }
+    }
+
+    /// A volume with free bytes may have no inode left, or the user may have no quota.
+    private static boolean takesNewFiles(Path place) throws IOException {
+        try (var _ = FileChannel.open(place.resolve("fci.probe.new"), CREATE, WRITE, DELETE_ON_CLOSE)) {
+            return true;
+        } catch (AccessDeniedException | NoSuchFileException e) {
+            throw e;
+        } catch (FileSystemException e) {
+            return false;
         }
     }
 
@@ -101,6 +123,8 @@ final class VolumeProbe {
         seen.volumeStalled = volume() == Volume.STALLED;
         if (seen.volumeStalled && silentTicks == SILENT_TICKS) {
             daemon.accept(withVolume(last.trouble().isEmpty() ? SILENT : last.trouble()));
+        } else if (seen.saving) {
+            daemon.accept(withVolume(""));
         }
     }
 
@@ -112,11 +136,14 @@ final class VolumeProbe {
     }
 
     private Volume volume() {
-        return slow || syncingTicks == STALLED_TICKS ? Volume.STALLED : failed ? Volume.FAILS : Volume.WORKS;
+        if (slow || syncingTicks == STALLED_TICKS) {
+            return Volume.STALLED;
+        }
+        return full ? Volume.FULL : failed ? Volume.FAILS : Volume.WORKS;
     }
 
     private CopyStatus withVolume(String trouble) {
         return new CopyStatus(last.run(), last.phase(), last.dataId(), last.position(), last.offer(), trouble,
-                last.details().with(volume()), last.primary());
+                last.details().with(volume()), last.primary(), seen.saving);
     }
 }

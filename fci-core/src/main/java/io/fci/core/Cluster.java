@@ -68,7 +68,6 @@ import io.fci.core.rules.RenameRules;
 import io.fci.core.rules.ReportRules;
 import io.fci.core.rules.RequestRules;
 import io.fci.core.rules.RequirementRules;
-import io.fci.core.rules.ResourceRules;
 import io.fci.core.rules.SettingsRules;
 import io.fci.core.rules.SpecRules;
 import io.fci.core.rules.TakeoverRules;
@@ -81,7 +80,6 @@ import io.fci.core.state.Fencing;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
-import io.fci.core.state.Names;
 import io.fci.core.state.Operation;
 import io.fci.core.state.PauseState;
 import io.fci.core.state.Requests;
@@ -173,7 +171,7 @@ public final class Cluster {
             case RemoveNode c -> RemovalRules.remove(turn, c);
             case RaiseLevel c -> LevelRules.raise(turn, c);
             case ClearFailures c -> ChildCommands.clear(turn, c);
-            case ActOnResource c -> ResourceRules.act(turn, c);
+            case ActOnResource c -> ChildCommands.act(turn, c);
             case Maintain c -> HoldRules.maintain(turn, c);
             case LockResource c -> HoldRules.lock(turn, c);
             case ChangeAccess c -> AccessRules.change(turn, c);
@@ -208,8 +206,17 @@ public final class Cluster {
         var group = groupOf(command);
         var operation = operationOf(turn.state(), command);
         boolean begun = operation.isPresent() && !operation.equals(operationOf(before, command));
-        return new Outcome.Accepted(turn.state().revision(), group, begun ? operation : OptionalLong.empty(),
+        var rollout = rolloutOf(turn.state(), command);
+        return new Outcome.Accepted(turn.state().revision(), group,
+                rollout.isPresent() && !rollout.equals(rolloutOf(before, command))
+                        ? rollout
+                        : begun ? operation : OptionalLong.empty(),
                 RequestRules.receipt(before, turn.state(), command));
+    }
+
+    private static OptionalLong rolloutOf(State state, Command command) {
+        return groupOf(command).filter(_ -> command instanceof UpdateGroup).flatMap(state::group)
+                .map(group -> group.replication().rollout()).orElse(OptionalLong.empty());
     }
 
     private static OptionalLong operationOf(State state, Command command) {

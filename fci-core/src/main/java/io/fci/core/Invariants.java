@@ -244,7 +244,10 @@ public final class Invariants {
                     "operation " + id + " has " + operation.steps().size() + " steps");
             if (operation.isRunning()) {
                 var current = switch (operation.about()) {
-                    case Operation.About.OfGroup(var group) -> state.group(group).map(Group::operation);
+                    case Operation.About.OfGroup(var group) -> state.group(group)
+                            .map(each -> each.replication().rollout().equals(OptionalLong.of(id))
+                                    ? each.replication().rollout()
+                                    : each.operation());
                     case Operation.About.OfNode(var node) ->
                         switch (operation.kind()) {
                             case CHANGE_VOTERS ->

@@ -18,6 +18,7 @@ import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -106,10 +107,20 @@ final class Successions {
         });
     }
 
-    /// A demoted asynchronous primary may return to its paused node if no eligible copy has reached its position.
+    /// A demoted asynchronous primary may return to its paused node if no eligible copy has reached its position. So
+    /// may any copy that has offered more than those on the other nodes.
     private static boolean hasLastWritesAlone(State before, State after, GroupName name, Owned owner) {
         var group = after.group(name).orElseThrow();
         var own = group.replication().copy(owner.node()).report();
+        var rivals = group.replication().copies().keySet().stream()
+                .filter(node -> after.node(node).filter(each -> each.pauseState().paused().isEmpty()).isPresent()
+                        && !group.replication().copy(node).isKept())
+                .flatMap(node -> CopyStates.offer(after, group, node).stream()).map(CopyReport.Offer::position)
+                .max(Comparator.naturalOrder());
+        if (CopyStates.keepsLastWrites(after, group) && rivals.flatMap(best -> own.flatMap(CopyReport::offer)
+                .filter(offer -> offer.position().compareTo(best) > 0)).isPresent()) {
+            return true;
+        }
         return before.group(name).filter(was -> was.replication().copy(owner.node()).isInSync())
                 .flatMap(was -> own.flatMap(report -> report.details().end()).or(was.replication().term()::end))
                 .filter(end -> group.replication().copies().keySet().stream()

@@ -5,6 +5,7 @@ import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyGoals;
 import io.fci.core.replication.SetChoice;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
@@ -94,8 +95,10 @@ final class CopyProgress {
             phase = follows ? Phase.CLONING : Phase.EMPTY;
         }
         long offset = offsets.applyAsLong(node);
+        var persistence = group.replication().copy(node).report().flatMap(last -> last.details().facts().persistence());
         var next = report(group, child, phase, dataId,
-                phase == Phase.STANDBY && !follows ? Optional.of(offset) : Optional.empty(), CopyReport.Details.NONE);
+                phase == Phase.STANDBY && !follows ? Optional.of(offset) : Optional.empty(),
+                CopyReport.Details.NONE.with(CopyFacts.NONE.withPersistence(persistence)));
         return CopyStates.report(state, group, node).equals(Optional.of(next.report()))
                 ? Optional.empty()
                 : Optional.of(next);
@@ -111,6 +114,13 @@ final class CopyProgress {
         if (!replication.isPromoted() || !members.equals(replication.members())) {
             return Optional.of(new Command.SetCopies(group.name(), owner.get().node(), replication.version(),
                     fork(group), members, false));
+        }
+        if (CopyStates.keepsLastWrites(state, group)) {
+            return replication.copies().keySet().stream()
+                    .filter(node -> CopyStates.isCurrentStandby(state, group, node)
+                            && !replication.copy(node).standing().isIntact() && !dataId(group, node).isEmpty())
+                    .findFirst().map(node -> new Command.SetMember(group.name(), node, replication.version(),
+                            replication.copy(node).report().map(CopyReport::run)));
         }
         return members.keySet().stream()
                 .filter(node -> !replication.copy(node).isInSync() && CopyStates.absence(state, group, node).isEmpty())

@@ -5,9 +5,11 @@ import io.fci.core.command.Command;
 import io.fci.core.explain.CopySummary;
 import io.fci.core.explain.CopyView;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.FinalPosition;
+import io.fci.core.state.FormerData;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
@@ -27,15 +29,17 @@ import java.util.stream.Stream;
 final class CopyScript {
     private CopyScript() {}
 
-    /// postgresql:a, postgresql:a:3 or redis:a:async: the engine, `data_from`, and `min_copies` or the mode.
+    /// postgresql:a, postgresql:a:3 or redis:a:async: the engine, `data_from`, and `min_copies` or the mode. A
+    /// last part such as `:v2` changes the definition of the copies.
     static Replicated replicated(String value) {
-        var parts = value.split(":", -1);
-        boolean asynchronous = value.endsWith(":async");
+        var parts = value.replaceFirst(":v[0-9]$", "").split(":", -1);
+        boolean asynchronous = value.contains(":async");
+        int version = value.matches(".*:v[0-9]") ? value.charAt(value.length() - 1) - '0' : 0;
         var minCopies = parts.length == 2 || asynchronous
                 ? OptionalInt.empty()
                 : OptionalInt.of(Integer.parseInt(parts[2]));
         var engine = parts[0].equals("postgresql")
-                ? new Replicated.Postgresql("15/main", "", "", "", "postgres", 0)
+                ? new Replicated.Postgresql("15/main", "", "", "", "postgres", version)
                 : new Replicated.Driven(new ResourceKind.Process(List.of("/usr/bin/redis-server"), Sorted.empty(),
                         Optional.empty(), Optional.empty(), ResourceKind.Process.SIGTERM), Replicated.Driven.REDIS);
         return new Replicated(engine, new Replicated.Policy(new NodeName(parts[1]), minCopies,
@@ -51,6 +55,12 @@ final class CopyScript {
                 var group = group(state, line);
                 yield new Command.ConfirmCopy(group.name(), node(line), version(group, line));
             }
+            case "caught-up", "behind" -> {
+                var group = group(state, line);
+                var node = node(line);
+                yield new Command.SetMember(group.name(), node, version(group, line), group.replication().copy(node)
+                        .report().map(CopyReport::run).filter(_ -> word.equals("caught-up")));
+            }
             case "prepared" -> CopyProgress.prepared(group(state, line));
             case "accept-data-loss" ->
                 new Command.AcceptDataLoss(new GroupName(line.word()), node(line), OptionalLong.empty());
@@ -60,7 +70,8 @@ final class CopyScript {
     }
 
     /// copy db b PHASE [data ID] [offers OFFSET] [backlog MEGABYTES] [commits-wait] [note TEXT] [catching-up]
-    /// [ended OFFSET|unknown PERSISTENCE] [stalled]. A standby or a primary keeps its data ID by default.
+    /// [ended OFFSET|unknown PERSISTENCE] [stalled] [volatile] [fault NAME] [former OFFSET]. A standby or a primary
+    /// keeps its data ID by default.
     private static Command report(State state, Group group, NodeName node, Line line) {
         var phase = CopyReport.Phase.valueOf(line.word().toUpperCase(Locale.ROOT));
         boolean hasData = phase == CopyReport.Phase.STANDBY || phase == CopyReport.Phase.PRIMARY;
@@ -71,7 +82,18 @@ final class CopyScript {
                 new CopyReport.Details(0, backlog, line.next("commits-wait"), "",
                         line.next("note") ? line.word() : "", line.next("catching-up"),
                         line.next("ended") ? Optional.of(end(group, line)) : Optional.empty(),
-                        line.next("stalled") ? CopyReport.Volume.STALLED : CopyReport.Volume.WORKS));
+                        line.next("stalled") ? CopyReport.Volume.STALLED : CopyReport.Volume.WORKS,
+                        facts(line)));
+    }
+
+    private static CopyFacts facts(Line line) {
+        return new CopyFacts(Optional.of(FinalPosition.Persistence.NONE).filter(_ -> line.next("volatile")),
+                line.next("fault")
+                        ? Sorted.with(Sorted.emptySet(), CopyFacts.Fault.valueOf(line.word()))
+                        : Sorted.emptySet(),
+                "", line.next("former")
+                        ? Optional.of(new FormerData("db", new CopyPosition(1, Long.parseLong(line.word())), List.of()))
+                        : Optional.empty());
     }
 
     private static FinalPosition end(Group group, Line line) {

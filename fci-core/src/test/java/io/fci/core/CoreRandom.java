@@ -10,10 +10,12 @@ import io.fci.core.command.UpdateMask;
 import io.fci.core.state.Access;
 import io.fci.core.state.AddressRoute;
 import io.fci.core.state.AddressRouting;
+import io.fci.core.state.Adoption;
 import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.ClusterSettings;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Copy;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Drain;
@@ -25,6 +27,7 @@ import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.FileSystem;
 import io.fci.core.state.FinalPosition;
+import io.fci.core.state.FormerData;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupRequirement;
@@ -71,6 +74,7 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.ResourceState;
+import io.fci.core.state.Standing;
 import io.fci.core.state.State;
 import io.fci.core.state.StopReason;
 import io.fci.core.state.SuspensionState;
@@ -271,7 +275,8 @@ public final class CoreRandom {
             case 19 -> new Command.DrainNode(nodeName(), text(), maybe(this::nodeName), flag(), flag(),
                     1 + random.nextInt(100), flag());
             case 20 -> new Command.ResumeNode(nodeName(), of(Command.ResumeNode.Back.values()));
-            case 2 -> new Command.CreateGroup(groupName(), spec(), labels(), of(Group.Desired.values()), lacks());
+            case 2 -> new Command.CreateGroup(groupName(), spec(), labels(), of(Group.Desired.values()), lacks(),
+                    adoption());
             case 3 -> new Command.UpdateGroup(groupName(), spec(), labels(), maybeNatural(), flag(), flag(), lacks(),
                     maybe(() -> new UpdateMask(new TreeSet<>(some(() -> of(UpdateMask.Part.values()))),
                             new TreeSet<>(some(this::text)))));
@@ -628,19 +633,29 @@ public final class CoreRandom {
         return new Replication(named(this::copy, _ -> nodeName()), natural(),
                 new Replication.Term(natural(), text(), maybe(this::position), maybe(this::nodeName),
                         maybe(this::finalPosition)),
-                new Replication.Secret(text()));
+                new Replication.Secret(text()), maybe(this::adoption), maybeNatural());
+    }
+
+    private Adoption adoption() {
+        return new Adoption(flag(), flag());
+    }
+
+    private CopyFacts copyFacts() {
+        return new CopyFacts(maybe(() -> of(FinalPosition.Persistence.values())),
+                new TreeSet<>(some(() -> of(CopyFacts.Fault.values()))), text(),
+                maybe(() -> new FormerData(text(), position(), some(this::position))));
     }
 
     private Copy copy() {
         return new Copy(of(Copy.Membership.values()), text(), maybe(this::message), maybe(this::text),
-                maybe(this::copyReport), natural());
+                maybe(this::copyReport), natural(), new Standing(of(Standing.Level.values()), natural(), text()));
     }
 
     private CopyReport copyReport() {
         return new CopyReport(natural(), number(), text(), of(CopyReport.Phase.values()), text(),
                 maybe(() -> new CopyReport.Offer(position(), natural())),
                 new CopyReport.Details(number(), natural(), flag(), text(), text(), flag(),
-                        maybe(this::finalPosition), of(CopyReport.Volume.values())));
+                        maybe(this::finalPosition), of(CopyReport.Volume.values()), copyFacts()));
     }
 
     private FinalPosition finalPosition() {
@@ -659,6 +674,7 @@ public final class CoreRandom {
             case 2 -> new Command.PrimaryPrepared(groupName(), nodeName(), natural());
             case 3 -> new Command.AcceptDataLoss(groupName(), nodeName(), maybeNatural());
             case 4 -> new Command.RebuildCopy(groupName(), nodeName());
+            case 5 -> new Command.SetMember(groupName(), nodeName(), natural(), maybe(this::text));
             default -> new Command.ReportCopy(groupName(), nodeName(), copyReport(), new Replication.Secret(text()));
         };
     }

@@ -9,6 +9,7 @@ import io.fci.core.command.Proposal;
 import io.fci.core.explain.Explain;
 import io.fci.core.explain.Explain.Candidate;
 import io.fci.core.placement.Majority;
+import io.fci.core.placement.MemberOffers;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
@@ -100,7 +101,8 @@ class ExplainPropertyTest {
         var healthy = offer(state, group, _ -> Optional.empty());
         var lost = apply(healthy, loss);
         var end = Switchover.requiredAfterOwnerLoss(group);
-        long enough = end.map(each -> Math.max(1, each.position().offset())).orElse(1L);
+        long enough = group.replication().term().end().filter(FinalPosition::isKnown)
+                .map(each -> Math.max(1, each.position().offset())).orElse(1L);
         for (var former : CopyStates.formerPrimaries(state, group)) {
             assertConditionIsTold(state, group, "only after the former primary on [^;]*\\b" + former + "\\b");
             assertThat(winner(lost, group, _ -> enough)).as("%s is not demoted", former).isEmpty();
@@ -109,10 +111,21 @@ class ExplainPropertyTest {
                     CopyReport.Details.NONE));
         }
         end.ifPresent(_ -> assertConditionIsTold(state, group, "is known to have the last writes"));
-        var line = line(healthy, healthy.group(group.name()).orElseThrow());
+        var current = healthy.group(group.name()).orElseThrow();
+        // A standby that the owner has not confirmed has no rank either, but is named as a successor.
+        var line = CopyStates.keepsLastWrites(healthy, current)
+                ? Placement.afterOwnerLoss(healthy, current)
+                : line(healthy, current);
+        if (MemberOffers.waitsAfterOwnerLoss(healthy, current)) {
+            assertConditionIsTold(healthy, current, "is known to have the last writes");
+            assertThat(winner(lost, group, _ -> enough)).as("a member is awaited").isEmpty();
+            return;
+        }
+        var rivals = MemberOffers.pausedRivals(healthy, current);
+        rivals.forEach(rival -> assertConditionIsTold(healthy, current, "unless the paused [^;]*\\b" + rival + "\\b"));
         for (var ahead : state.nodes().keySet()) {
             assertThat(winner(lost, group, node -> node.equals(ahead) ? enough + 1 : enough)).as("%s is ahead", ahead)
-                    .isEqualTo(Optional.of(line.contains(ahead) ? ahead : line.getFirst())
+                    .isEqualTo(Optional.of(line.contains(ahead) || rivals.contains(ahead) ? ahead : line.getFirst())
                             .filter(_ -> end.map(FinalPosition::isKnown).orElse(true)));
         }
     }
@@ -155,6 +168,8 @@ class ExplainPropertyTest {
                         OptionalLong.empty()));
                 if (group.spec().everyNode()) {
                     assertEligibleChildrenRun(state, after, group);
+                } else if (group.desired() == Group.Desired.ONLINE && lacksAnOffer(state, group)) {
+                    assertStartsAfterOffers(after, group, firstInLine(state, group));
                 } else if (group.spec().role().isPresent() && group.desired() == Group.Desired.ONLINE) {
                     assertThat(owner(afterOfferDeadline(after, group), group)).isEqualTo(firstInLine(state, group));
                 } else {
@@ -162,6 +177,25 @@ class ExplainPropertyTest {
                 }
             }
         }
+    }
+
+    private static boolean lacksAnOffer(State state, Group group) {
+        return CopyStates.keepsLastWrites(state, group) && firstInLine(state, group).isPresent()
+                && state.nodes().keySet().stream().anyMatch(node -> CopyStates.isCurrentStandby(state, group, node)
+                        && CopyStates.offer(state, group, node).isEmpty());
+    }
+
+    /// An asynchronous copy is not promoted without its position. After that, only an explained wait may remain.
+    private static void assertStartsAfterOffers(State requested, Group group, Optional<NodeName> told) {
+        var node = told.orElseThrow();
+        var waiting = requested.group(group.name()).orElseThrow();
+        var offered = apply(requested,
+                CopyProgress.report(waiting, ChildGroups.on(requested, waiting, node).orElseThrow(),
+                        CopyReport.Phase.STANDBY, CopyProgress.dataId(waiting, node), Optional.of(1_000L),
+                        CopyReport.Details.NONE));
+        var current = offered.group(group.name()).orElseThrow();
+        assertThat(owner(afterOfferDeadline(offered, group), group))
+                .isEqualTo(told.filter(_ -> current.owner().isPresent() || firstInLine(offered, current).isPresent()));
     }
 
     /// At level 4, the request does not reach a child that is blocked by work outside its lease.

@@ -4,6 +4,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
 import io.fci.core.placement.Deadlines;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Feature;
@@ -106,7 +107,9 @@ record PlausibleCopies(Random random, State state) {
             case 0, 1, 2 -> new Command.NodeLost(owner.node(), owner.incarnation(), new Evidence.Dead("it crashed"));
             case 3 -> failure(group);
             case 4 -> new Command.RebuildCopy(DATABASE, node);
-            case 5 -> new Command.ConfirmCopy(DATABASE, node, version);
+            case 5 -> CopyStates.keepsLastWrites(state, group)
+                    ? new Command.SetMember(DATABASE, node, version, Optional.empty())
+                    : new Command.ConfirmCopy(DATABASE, node, version);
             case 6, 7 -> CopyProgress.set(group, version, random.nextBoolean(),
                     group.replication().members().keySet().stream().filter(each -> !each.equals(node)).toList());
             default -> new Command.MoveGroup(DATABASE, Optional.empty(), Optional.empty(), OptionalLong.empty(), false);
@@ -130,7 +133,9 @@ record PlausibleCopies(Random random, State state) {
                                 .filter(_ -> CopyStates.keepsLastWrites(state, group) && random.nextBoolean()),
                         Feature.VOLUME_PROBES.isIn(state)
                                 ? pick(List.of(CopyReport.Volume.values()))
-                                : CopyReport.Volume.WORKS));
+                                : CopyReport.Volume.WORKS,
+                        CopyFacts.NONE.withPersistence(Optional.of(pick(List.of(FinalPosition.Persistence.values())))
+                                .filter(_ -> Feature.COPY_FACTS.isIn(state)))));
     }
 
     private <T> T pick(List<T> values) {

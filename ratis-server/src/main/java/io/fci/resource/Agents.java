@@ -64,7 +64,8 @@ public final class Agents {
                     environment(claim, spec, resource), spec.ips(), ending, upgrades, suspensions, surroundings, clock);
             case ResourceKind.Program program -> new ProcessAgent(hands, claim, resource.name().value(), program,
                     environment(claim, spec, resource, program, ending), spec.ips(),
-                    Duration.ofMillis(resource.policy().stopTimeoutMillis()), ending, clock);
+                    Duration.ofMillis(resource.policy().stopTimeoutMillis()), ending, clock)
+                    .extendedWhile(() -> surroundings.copies().isSaving(claim));
         };
     }
 

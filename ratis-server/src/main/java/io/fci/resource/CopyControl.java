@@ -23,6 +23,11 @@ public interface CopyControl {
         return Map.of();
     }
 
+    /// Whether the server of this copy is stopping, and a kill would lose a save that makes progress.
+    default boolean isSaving(GroupClaim claim) {
+        return false;
+    }
+
     /// Lets the primary of a group that is about to stop do its slow work while clients can still reach it.
     default void prepareStop(GroupClaim claim, Duration limit) throws InterruptedException {}
 }

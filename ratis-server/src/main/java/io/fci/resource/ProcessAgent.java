@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,7 @@ final class ProcessAgent implements Agent {
     private volatile Duration stopTimeout;
     private final Ending ending;
     private final PausableClock clock;
+    private BooleanSupplier saving = () -> false;
     private volatile boolean completed;
     /// What was started last.
     private volatile List<String> begun;
@@ -71,6 +73,12 @@ final class ProcessAgent implements Agent {
         this.stopTimeout = stopTimeout;
         this.ending = ending;
         this.clock = clock;
+    }
+
+    /// @param progress whether a stop has to go on beyond its timeout
+    ProcessAgent extendedWhile(BooleanSupplier progress) {
+        saving = progress;
+        return this;
     }
 
     /// It runs in the place of the main process, so under the lease, and a stop ends it. The stop command does not follow it: that might
@@ -234,7 +242,7 @@ final class ProcessAgent implements Agent {
         var allowed = stopTimeout;
         var wait = allowed;
         while (!ending.await(wait, clock)) {
-            wait = hands.extension(claim, resource);
+            wait = saving.getAsBoolean() ? MOST_WAIT : hands.extension(claim, resource);
             if (wait.isZero()) {
                 forced = Optional.of("did not end within " + allowed.toSeconds() + " s and was ended by force");
                 break;

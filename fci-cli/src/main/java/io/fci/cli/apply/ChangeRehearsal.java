@@ -14,6 +14,7 @@ import io.fci.client.InvalidException;
 import io.fci.client.NotFoundException;
 import io.fci.client.OperationHandle;
 import io.fci.client.PreconditionException;
+import io.fci.v1.CreateGroupRequest;
 import io.fci.v1.DeleteGroupRequest;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.Group;
@@ -37,13 +38,16 @@ final class ChangeRehearsal {
     private final Groups groups;
     private final Map<String, Group> stored;
     private final Set<String> managed;
+    private final Consumer<CreateGroupRequest.Builder> creation;
     private final Queue<Conflict> conflicts = new ConcurrentLinkedQueue<>();
 
     /// The server refuses the group's new definition as long as the holder stays as it is.
     record Conflict(String group, String holder, FciException refusal) {}
 
     /// @param managed the groups that this run may change or delete
-    ChangeRehearsal(Groups groups, Map<String, Group> stored, Set<String> managed) {
+    ChangeRehearsal(Groups groups, Map<String, Group> stored, Set<String> managed,
+            Consumer<CreateGroupRequest.Builder> creation) {
+        this.creation = creation;
         this.groups = groups;
         this.stored = stored;
         this.managed = managed;
@@ -99,7 +103,9 @@ final class ChangeRehearsal {
     }
 
     private PlannedChange create(Group wanted, Set<String> ignored) {
-        var after = groups.create(wanted, request -> request.setValidateOnly(true).addAllIgnoreGroups(ignored)).group();
+        var after = groups
+                .create(wanted, creation.andThen(request -> request.setValidateOnly(true).addAllIgnoreGroups(ignored)))
+                .group();
         boolean starts = after.getSpec().getDesiredState() == DesiredState.DESIRED_STATE_ONLINE;
         return new PlannedChange(wanted.getName(), Action.CREATE, starts ? Effect.START : Effect.NONE, "",
                 Group.getDefaultInstance(), after);

@@ -5,16 +5,19 @@ import io.fci.cli.output.ExitCode;
 import io.fci.client.FciClient;
 import io.fci.client.OperationFailedException;
 import io.fci.client.WaitTimedOutException;
+import io.fci.v1.CreateGroupRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// One run of `fci apply` or `fci diff`.
 public final class GroupApplier {
     private final FciClient client;
     private final Optional<String> prune;
     private final Map<String, Definition> files;
+    private final Consumer<CreateGroupRequest.Builder> creation;
     private final PlanPrinter printer;
     private ApplyPlan plan;
 
@@ -27,12 +30,15 @@ public final class GroupApplier {
     /// Makes the plan, which changes nothing.
     ///
     /// @param prune selects the groups to delete unless the files define them
-    public GroupApplier(FciClient client, Map<String, Definition> files, Optional<String> prune, PlanPrinter printer) {
+    /// @param creation completes each request that creates a group
+    public GroupApplier(FciClient client, Map<String, Definition> files, Optional<String> prune,
+            Consumer<CreateGroupRequest.Builder> creation, PlanPrinter printer) {
+        this.creation = creation;
         this.client = client;
         this.prune = prune;
         this.files = files;
         this.printer = printer;
-        this.plan = ApplyPlan.of(client.groups(), files, prune);
+        this.plan = ApplyPlan.of(client.groups(), files, prune, creation);
     }
 
     public ExitCode diff() {
@@ -46,7 +52,7 @@ public final class GroupApplier {
 
     public ExitCode apply(Settings settings) {
         if (settings.waits() && !settings.dryRun() && awaitDeletions(settings.timeout())) {
-            plan = ApplyPlan.of(client.groups(), files, prune);
+            plan = ApplyPlan.of(client.groups(), files, prune, creation);
         }
         if (!plan.problems().isEmpty()) {
             return refuse(plan.problems());
@@ -60,7 +66,7 @@ public final class GroupApplier {
             return refuse(disruptions);
         }
         var unfinished = UnfinishedChanges.of(client.operations(), plan, files, settings.minUptime());
-        var execution = new PlanExecution(client, settings, printer);
+        var execution = new PlanExecution(client, settings, creation, printer);
         if (!disruptions.isEmpty()) {
             execution.watch(plan.unchanged());
         }

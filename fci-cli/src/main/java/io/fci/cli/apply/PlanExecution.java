@@ -11,6 +11,7 @@ import io.fci.client.OperationFailedException;
 import io.fci.client.OperationHandle;
 import io.fci.client.Operations;
 import io.fci.client.WaitTimedOutException;
+import io.fci.v1.CreateGroupRequest;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.Group;
 import io.fci.v1.GroupSpec.DesiredState;
@@ -29,6 +30,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /// Makes the changes of a plan, and stops at the first failure. Every write but a [TemporaryStop] leads to the state in
 /// the files, so that a new plan can continue after an interruption.
@@ -40,6 +42,7 @@ final class PlanExecution {
     private final Groups groups;
     private final GroupApplier.Settings settings;
     private final Operations operations;
+    private final Consumer<CreateGroupRequest.Builder> creation;
     private final PlanPrinter printer;
     private final StartWatch starts;
     private final SequencedMap<String, OperationHandle> running = new LinkedHashMap<>();
@@ -55,7 +58,9 @@ final class PlanExecution {
 
     private record Postponed(Group group, OperationHandle operation) {}
 
-    PlanExecution(FciClient client, GroupApplier.Settings settings, PlanPrinter printer) {
+    PlanExecution(FciClient client, GroupApplier.Settings settings, Consumer<CreateGroupRequest.Builder> creation,
+            PlanPrinter printer) {
+        this.creation = creation;
         this.groups = client.groups();
         this.operations = client.operations();
         this.settings = settings;
@@ -263,7 +268,8 @@ final class PlanExecution {
     /// Allows only the planned disruption: the server refuses one that has become necessary since.
     private Optional<OperationHandle> write(PlannedChange change) {
         return switch (change.action()) {
-            case CREATE -> groups.create(change.after().toBuilder().clearMeta().clearStatus().build()).operation();
+            case CREATE ->
+                groups.create(change.after().toBuilder().clearMeta().clearStatus().build(), creation).operation();
             case DELETE -> ChangeRehearsal.deleteIfPresent(groups, change.before(),
                     request -> request.setForce(change.disrupts()));
             case UPDATE -> update(change);

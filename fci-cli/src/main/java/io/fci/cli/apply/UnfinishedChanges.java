@@ -40,7 +40,11 @@ final class UnfinishedChanges {
         var unfinished = new ArrayList<Change>();
         for (var group : plan.stored()) {
             var last = group.getStatus().getLastChange();
-            if (!group.getStatus().getOperation().isEmpty() && isFromApply(last, group, files)) {
+            var rollout = group.getStatus().getUnfinishedRollout();
+            if (group.getStatus().hasUnfinishedRollout() && rollout.getState() == Operation.State.STATE_RUNNING
+                    && isFromApply(rollout, group, files)) {
+                unfinished.add(new Change(group, rollout));
+            } else if (!group.getStatus().getOperation().isEmpty() && isFromApply(last, group, files)) {
                 unfinished.add(new Change(group, last));
             }
         }
@@ -62,6 +66,10 @@ final class UnfinishedChanges {
     /// @param history the newest first
     private static Optional<Change> failedChange(Group group, List<Operation> history, Map<String, Definition> files,
             Duration minUptime) {
+        if (group.getStatus().hasUnfinishedRollout()) {
+            return Optional.of(new Change(group, group.getStatus().getUnfinishedRollout()))
+                    .filter(change -> isFromApply(change.operation(), group, files));
+        }
         var nextFailure = group.getStatus().getResourcesList().stream()
                 .filter(resource -> resource.getState() == ResourceStatus.State.STATE_FAILED)
                 .map(ResourceStatus::getSince).min(Timestamps.comparator());
@@ -108,7 +116,7 @@ final class UnfinishedChanges {
         return group.getSpec().getDesiredState() == DesiredState.DESIRED_STATE_OFFLINE
                 ? state == GroupStatus.State.STATE_OFFLINE
                 : (state == GroupStatus.State.STATE_ONLINE || state == GroupStatus.State.STATE_PARTIALLY_ONLINE)
-                        && group.getStatus().getResourcesList().stream()
+                        && !group.getStatus().hasUnfinishedRollout() && group.getStatus().getResourcesList().stream()
                                 .noneMatch(resource -> resource.getState() == ResourceStatus.State.STATE_FAILED);
     }
 }

@@ -3,6 +3,7 @@ package io.fci.cli.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fci.cli.file.GroupFile;
+import io.fci.cli.option.AdoptionOptions;
 import io.fci.cli.option.LimitOptions;
 import io.fci.cli.option.OperationOptions;
 import io.fci.cli.option.PlacementOptions;
@@ -75,6 +76,9 @@ public final class CreateCommand implements Callable<Integer> {
     @ArgGroup(validate = false, order = 6, heading = "%nReplicated database:%n")
     private ReplicationOptions replication = new ReplicationOptions();
 
+    @Mixin
+    private AdoptionOptions adoption;
+
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
 
@@ -142,7 +146,7 @@ public final class CreateCommand implements Callable<Integer> {
                 r -> r.setRequestId(readerRequestId()).setValidateOnly(true)));
         var committed = client.groups()
                 .create(GroupSecrets.restored(wanted, client.groups()::get),
-                        r -> r.setRequestId(options.requestId()).setValidateOnly(options.dryRun()));
+                        r -> adoption.addTo(r).setRequestId(options.requestId()).setValidateOnly(options.dryRun()));
         SpecWarnings.print(terminal, wanted.getName(), committed.group().getStatus().getSpecWarningsList());
         reader.filter(_ -> !options.dryRun())
                 .ifPresent(group -> client.groups().create(group, r -> r.setRequestId(readerRequestId())));

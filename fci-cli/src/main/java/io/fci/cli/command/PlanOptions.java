@@ -3,6 +3,7 @@ package io.fci.cli.command;
 import io.fci.cli.apply.GroupApplier;
 import io.fci.cli.apply.PlanPrinter;
 import io.fci.cli.file.GroupFiles;
+import io.fci.cli.option.AdoptionOptions;
 import io.fci.cli.option.ConnectionOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Output;
@@ -18,6 +19,9 @@ import picocli.CommandLine.Option;
 
 /// The options that `fci apply` and `fci diff` share.
 final class PlanOptions {
+    @Mixin
+    private AdoptionOptions adoption;
+
     @Mixin
     private ConnectionOptions connection;
 
@@ -58,6 +62,7 @@ final class PlanOptions {
         try (var client = open.apply(connection)) {
             return action
                     .apply(new GroupApplier(client, files, prune ? Optional.of(selector) : Optional.empty(),
+                            adoption::addTo,
                             new PlanPrinter(terminal, output.format(), showSecrets)))
                     .number();
         }

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 /// given back, also under other names.
 public final class GroupSecrets {
     /// A copy of the pattern in the guard's `SecretNames`; `GroupSecretsTest` keeps the two equal.
-    static final Pattern NAME = Pattern.compile("PASS|PWD|SECRET|TOKEN|KEY|CREDENTIAL",
+    static final Pattern NAME = Pattern.compile("PASS|PWD|SECRET|TOKEN|KEY|CREDENTIAL|AUTH$",
             Pattern.CASE_INSENSITIVE);
     private static final Pattern REFERENCE = Pattern.compile("\\(secret ([^/ ]+)/[^/ ]+/.+\\)");
     /// A comma within the value of a mount option is quoted or doubled.

@@ -4,18 +4,26 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.FinalPosition;
+import io.fci.core.state.FormerData;
+import io.fci.core.state.Names;
+import io.fci.core.wording.CredentialText;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /// The parts of a [CopyStatus], as a driver updates them. Belongs to the driver's thread.
 public final class CopyObservation {
     private static final SecureRandom RANDOM = new SecureRandom();
+    private static final List<String> SECRETS = CredentialText.valuesIn(System.getenv());
 
     public String run = randomId();
     public CopyReport.Phase phase = CopyReport.Phase.STARTING;
@@ -36,6 +44,12 @@ public final class CopyObservation {
     /// Becomes known together with the new run of a demotion, so that the log cannot choose a successor without it.
     public Optional<FinalPosition> end = Optional.empty();
     public Optional<CopyStatus.Primary> primary = Optional.empty();
+    public Optional<FinalPosition.Persistence> persistence = Optional.empty();
+    public final SortedSet<CopyFacts.Fault> faults = new TreeSet<>();
+    public String remarks = "";
+    public Optional<FormerData> former = Optional.empty();
+    /// The server is stopping, and its save makes progress. The probe's thread reports it while the driver waits.
+    public volatile boolean saving;
 
     /// Begins with a letter, so that servers take it as a name.
     public static String randomId() {
@@ -70,11 +84,21 @@ public final class CopyObservation {
     public CopyStatus status() {
         return new CopyStatus(run, phase, dataId, position, offer, shortened(trouble),
                 new CopyReport.Details(port, backlogBytes, commitsWait, configuration, shortened(note), catchingUp, end,
-                        CopyReport.Volume.WORKS),
-                primary);
+                        CopyReport.Volume.WORKS, new CopyFacts(persistence, faults,
+                                shortened(remarks, CopyFacts.MAX_REMARKS), former.filter(_ -> dataId.isEmpty()))),
+                primary, saving);
     }
 
+    /// These texts quote servers and driver programs, and every viewer reads them.
     private static String shortened(String text) {
-        return text.substring(0, Math.min(text.length(), 2 * CopyReport.MAX_TEXT)).replaceAll("\\s+", " ");
+        var shown = text;
+        for (var secret : SECRETS) {
+            shown = shown.replace(secret, "***");
+        }
+        return shortened(shown, 2 * CopyReport.MAX_TEXT);
+    }
+
+    private static String shortened(String text, int length) {
+        return (text.length() > length ? Names.beginning(text, length) : text).replaceAll("\\s+", " ");
     }
 }

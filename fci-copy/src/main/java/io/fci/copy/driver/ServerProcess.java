@@ -2,6 +2,7 @@ package io.fci.copy.driver;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -15,10 +16,13 @@ public final class ServerProcess {
 
     /// @param name for people
     /// @param wake is run when it has exited
-    public ServerProcess(String name, List<String> command, Runnable wake) throws CopyFailure {
+    public ServerProcess(String name, List<String> command, Map<String, String> environment, Runnable wake)
+            throws CopyFailure {
         this.name = name;
         try {
-            process = new ProcessBuilder(command).inheritIO().start();
+            var builder = new ProcessBuilder(command).inheritIO();
+            builder.environment().putAll(environment);
+            process = builder.start();
         } catch (IOException e) {
             throw new CopyFailure(name + " cannot be started: " + e.getMessage());
         }
@@ -42,8 +46,9 @@ public final class ServerProcess {
         }
     }
 
-    public void awaitExit() throws InterruptedException {
-        process.waitFor();
+    /// @return the exit status
+    public int awaitExit() throws InterruptedException {
+        return process.waitFor();
     }
 
     /// @return whether it has exited

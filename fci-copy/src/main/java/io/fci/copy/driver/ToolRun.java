@@ -22,9 +22,14 @@ public record ToolRun(String program, int status, String output, String errors) 
     /// Kills the program if the thread is interrupted or the time is over.
     public static ToolRun of(List<String> command, Map<String, String> environment, Duration timeout)
             throws IOException, InterruptedException {
-        var builder = new ProcessBuilder(command).redirectInput(new File("/dev/null"));
+        return of(new ProcessBuilder(command), environment, timeout);
+    }
+
+    public static ToolRun of(ProcessBuilder builder, Map<String, String> environment, Duration timeout)
+            throws IOException, InterruptedException {
+        builder.redirectInput(new File("/dev/null"));
         builder.environment().putAll(environment);
-        var name = Path.of(command.getFirst()).getFileName().toString();
+        var name = Path.of(builder.command().getFirst()).getFileName().toString();
         var process = builder.start();
         try {
             var output = new Tail(process.getInputStream());

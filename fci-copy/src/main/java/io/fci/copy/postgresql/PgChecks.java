@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// Refuses the layouts that the driver cannot handle. It changes nothing.
@@ -42,7 +43,31 @@ public final class PgChecks {
         if (!layout.config().startsWith(layout.data()) || source) {
             settings.put("port", layout.setting("port"));
         }
-        return new LayoutFacts(settings, source ? PgData.size(layout.data().resolve("base")) : 0, layout.freeBytes());
+        return new LayoutFacts(settings, source ? PgData.size(layout.data().resolve("base")) : 0, layout.freeBytes(),
+                source ? unloggedTables(layout) : 0,
+                PgData.runningServer(layout.data()).isPresent() ? Optional.empty() : PgWalEnd.formerData(layout));
+    }
+
+    /// Those that have pages, and that a start without FCI would keep. A table's initial fork is empty, unlike an
+    /// index's.
+    private static int unloggedTables(PgLayout layout) throws IOException, InterruptedException {
+        int count = 0;
+        if (layout.shutdownCheckpoint().isPresent()) {
+            for (var database : PgData.list(layout.data().resolve("base"))) {
+                for (var file : Files.isDirectory(database) ? PgData.list(database) : List.<Path>of()) {
+                    var name = file.getFileName().toString();
+                    if (name.endsWith("_init") && Files.size(file) == 0
+                            && file.resolveSibling(name.replace("_init", "")).toFile().length() > 0) {
+                        count++;
+                    }
+                }
+            }
+        }
+        return count;
+    }
+
+    static void requireNoUnloggedRows(PgLayout layout) throws CopyFailure, IOException, InterruptedException {
+        refuseIf(unloggedTables(layout) > 0, LayoutFacts.UNLOGGED);
     }
 
     static void beforeStart(PgLayout layout) throws CopyFailure, IOException, InterruptedException {

@@ -6,7 +6,9 @@ import io.fci.copy.driver.DurableFile;
 import io.fci.core.state.Replicated;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -30,26 +32,34 @@ final class PgConfig {
             "max_worker_processes", "max_wal_senders", "max_wal_senders", "max_prepared_transactions",
             "max_prepared_xacts",
             "max_locks_per_transaction", "max_locks_per_xact");
+    private static final String REMOTE_APPLY = "synchronous_commit=remote_apply";
     /// Each copy may need two senders for a clone, and FCI needs some for itself.
     private static final int MIN_SENDERS = 10;
     private static final int WAL_KEEP_MEGABYTES = 1_024;
+    /// FCI only relocates or extends these.
+    private static final List<String> EXTENDED = List.of("data_directory", "hba_file", "unix_socket_directories",
+            "max_replication_slots");
     private static final List<String> FIXED = List.of("listen_addresses=*", "hot_standby=on", "wal_log_hints=on",
             "fsync=on",
-            "full_page_writes=on", "synchronous_commit=on", "restart_after_crash=off", "restore_command=",
+            "full_page_writes=on", "restart_after_crash=off", "restore_command=",
             "recovery_target_timeline=latest", "recovery_target=", "recovery_target_lsn=", "recovery_target_name=",
             "recovery_target_time=", "recovery_target_xid=", "recovery_min_apply_delay=0", "update_process_title=on");
 
     /// Where it differs from what the user may expect.
     final List<String> remarks = new ArrayList<>();
+    final PgUserSettings user;
     private final PgLayout layout;
     private final Path userRules;
     private final List<String> fixed;
     private final Map<String, Long> limits = new TreeMap<>();
+    private final List<String> raised = new ArrayList<>();
     private Managed managed = Managed.SEALED;
     private List<String> peers = List.of();
     private boolean forcesPeerRule;
     private Optional<String> frozen = Optional.empty();
     private String rules = "";
+    private Optional<String> lastUserRules = Optional.empty();
+    private Optional<Path> spare = Optional.empty();
 
     /// The values of [#MANAGED].
     record Managed(String standbys, String upstream, String slot) {
@@ -62,6 +72,7 @@ final class PgConfig {
 
     PgConfig(PgLayout layout) throws IOException, InterruptedException {
         this.layout = layout;
+        this.user = new PgUserSettings(layout);
         this.userRules = Path.of(layout.setting("hba_file"));
         this.fixed = fixedSettings();
     }
@@ -77,15 +88,20 @@ final class PgConfig {
         var settings = new ArrayList<>(FIXED);
         var control = layout.control();
         for (var name : LIMITS.keySet()) {
-            long wanted = Math.max(Long.parseLong(layout.setting(name)),
-                    name.equals("max_wal_senders") ? MIN_SENDERS : 0);
+            long own = Long.parseLong(layout.setting(name));
+            long wanted = Math.max(own, name.equals("max_wal_senders") ? MIN_SENDERS : 0);
             limits.put(name, Math.max(wanted, required(control, name)));
+            if (limits.get(name) > own) {
+                raised.add(name);
+            }
             if (wanted < required(control, name)) {
                 remarks.add(
                         name + " is " + limits.get(name) + ", not " + wanted + ", because a primary has run with that");
             }
         }
         limits.forEach((name, value) -> settings.add(name + "=" + value));
+        settings.add(
+                layout.setting("synchronous_commit").equals("remote_apply") ? REMOTE_APPLY : "synchronous_commit=on");
         if (layout.setting("wal_level").equals("minimal")) {
             settings.add("wal_level=replica");
         }
@@ -98,8 +114,27 @@ final class PgConfig {
                         "max_replication_slots="
                                 + (Replicated.MAX_COPIES + Long.parseLong(layout.setting("max_replication_slots"))),
                         "max_slot_wal_keep_size=" + walLimit + "MB",
-                        "wal_keep_size=" + Math.min(WAL_KEEP_MEGABYTES, walLimit) + "MB"));
+                        "wal_keep_size=" + walKeepMegabytes(walLimit) + "MB"));
         return settings;
+    }
+
+    /// How much WAL the server keeps without any slot.
+    static long walKeepMegabytes(long walLimitMegabytes) {
+        return Math.min(WAL_KEEP_MEGABYTES, walLimitMegabytes);
+    }
+
+    boolean waitsForReplay() {
+        return fixed.contains(REMOTE_APPLY);
+    }
+
+    /// The settings in the user's files that are not in force. A limit that is not raised only awaits a restart.
+    List<String> overridden() {
+        var values = new TreeMap<String, String>();
+        fixed.stream().map(each -> each.split("=", 2)).forEach(parts -> values.put(parts[0], parts[1]));
+        MANAGED.forEach(name -> values.put(name, ""));
+        values.keySet().removeAll(EXTENDED);
+        values.keySet().removeIf(name -> LIMITS.containsKey(name) && !raised.contains(name));
+        return user.overridden(values);
     }
 
     private static long required(Map<String, String> control, String name) {
@@ -171,8 +206,18 @@ final class PgConfig {
         forcesPeerRule = true;
     }
 
+    /// As without FCI, a server keeps its rules if their file is gone, and does not start without it.
     synchronized String userRules() throws IOException {
-        return DurableFile.read(userRules);
+        try {
+            lastUserRules = Optional.of(Files.readString(userRules, StandardCharsets.ISO_8859_1));
+            return lastUserRules.get();
+        } catch (NoSuchFileException | AccessDeniedException e) {
+            return lastUserRules.orElseThrow(() -> e);
+        }
+    }
+
+    boolean hasUserRules() {
+        return Files.isReadable(userRules);
     }
 
     /// @return whether the rules have changed
@@ -201,7 +246,38 @@ final class PgConfig {
 
     private void replace(String name, byte[] content) throws IOException {
         var next = layout.home().resolve(name + ".new");
-        Files.write(next, content);
+        var reserve = layout.home().resolve(name + ".reserve");
+        // On a volume without a free inode, the new file takes that of the reserve.
+        Files.deleteIfExists(reserve);
+        Files.deleteIfExists(next);
+        try {
+            Files.write(next, content);
+        } catch (IOException full) {
+            // Commits may be waiting for this change. A short link needs no free block.
+            Files.deleteIfExists(next);
+            Files.createSymbolicLink(next, writeToMemory(name, content));
+        }
         Files.move(next, layout.home().resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        try {
+            Files.createFile(reserve);
+        } catch (IOException full) {
+            System.err.println("fci-copy: cannot reserve an inode for " + name + ": " + full);
+        }
+    }
+
+    private Path writeToMemory(String name, byte[] content) throws IOException {
+        if (spare.filter(Files::isDirectory).isEmpty()) {
+            spare = Optional.of(Files.createTempDirectory(Path.of("/dev/shm"), "fci"));
+        }
+        var directory = spare.orElseThrow();
+        return Files.move(Files.write(directory.resolve("new"), content), directory.resolve(name),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /// The server has exited.
+    synchronized void discard() throws IOException {
+        if (spare.isPresent()) {
+            PgData.deleteTree(spare.get());
+        }
     }
 }

@@ -50,10 +50,14 @@ final class PgData {
         return line.startsWith(prefix) ? Optional.of(line.substring(prefix.length())) : Optional.empty();
     }
 
-    /// The control file begins with the identifier of the database.
     private String prefix(Path directory) throws IOException {
+        return owner + " " + systemIdentifier(directory) + " ";
+    }
+
+    /// The control file begins with the identifier of the database.
+    static String systemIdentifier(Path directory) throws IOException {
         try (var control = Files.newInputStream(directory.resolve("global/pg_control"))) {
-            return owner + " " + HexFormat.of().formatHex(control.readNBytes(Long.BYTES)) + " ";
+            return HexFormat.of().formatHex(control.readNBytes(Long.BYTES));
         }
     }
 

@@ -5,18 +5,25 @@ import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.DurableFile;
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.FinalPosition;
+import io.fci.core.state.FormerData;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Runs one copy of a PostgreSQL database through its stages, and holds what they share.
 public final class PgDriver implements CopyDriver {
+    /// How often a shutdown is checked for an archiver that holds it up. A quick one finishes within this time.
+    private static final long ARCHIVER_MILLIS = 200;
+
     final PgLayout layout;
     final String node;
     final CopyObservation seen;
@@ -27,6 +34,7 @@ public final class PgDriver implements CopyDriver {
     private Optional<PgRole> role = Optional.empty();
     private Optional<PgServer> server = Optional.empty();
     private Optional<PgHealth> health = Optional.empty();
+    private Optional<PgArchive> archive = Optional.empty();
     private OptionalLong unreportedTerm = OptionalLong.empty();
 
     /// @param wake causes the next step at once
@@ -37,23 +45,39 @@ public final class PgDriver implements CopyDriver {
         this.seen = seen;
         this.wake = wake;
         this.timelines = new PgTimelines(layout.wal());
+        seen.persistence = Optional.of(FinalPosition.Persistence.ALWAYS);
         PgChecks.beforeStart(layout);
     }
 
     @Override
     public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
+        seen.faults.clear();
+        seen.remarks = "";
         try {
             if (health.isPresent()) {
                 server().process.requireAlive();
                 data().requirePresent();
                 server().config.setPeers(goal.peers());
             }
+            archive.ifPresent(each -> each.follow(goal.task() instanceof CopyGoal.Follow primary
+                    ? Optional.of(access(primary))
+                    : Optional.empty()));
             long pause = stage.step(goal, now);
             if (health.isPresent()) {
                 health.get().describe(seen);
             }
+            if (archive.isPresent()) {
+                archive().describe(seen);
+            }
             return pause;
         } catch (IOException e) {
+            if (e instanceof PgSession.Rejected rejected && rejected.isRefusal()) {
+                // The server is alive, and the open session may be the last one that FCI gets.
+                seen.faults.add(CopyFacts.Fault.REFUSES_FCI);
+                seen.note = e.getMessage();
+                seen.commitsWait = false;
+                return IDLE_MILLIS;
+            }
             if (server.isPresent()) {
                 server().closeSession();
             }
@@ -80,6 +104,10 @@ public final class PgDriver implements CopyDriver {
         return server.orElseThrow();
     }
 
+    PgArchive archive() {
+        return archive.orElseThrow();
+    }
+
     PgHealth health() {
         return health.orElseThrow();
     }
@@ -92,10 +120,18 @@ public final class PgDriver implements CopyDriver {
     long open(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
         if (data.isEmpty()) {
             prepare(goal);
+            // Only a group without a primary may be about to adopt other data in place of this.
+            if (data().id().isEmpty() && goal.task() instanceof CopyGoal.Seal) {
+                seen.former = formerData();
+            }
         }
         if (goal.adopt() && data().id().isEmpty()) {
             PgChecks.beforeAdoption(layout);
+            if (goal.protectsUnlogged()) {
+                PgChecks.requireNoUnloggedRows(layout);
+            }
             data().identify(CopyObservation.randomId());
+            archive().adopted();
         }
         seen.dataId = data().id().orElse("");
         if (goal.task() instanceof CopyGoal.Follow primary
@@ -114,13 +150,26 @@ public final class PgDriver implements CopyDriver {
         return enter(new PgStartup(this));
     }
 
+    private Optional<FormerData> formerData() throws InterruptedException {
+        try {
+            return PgWalEnd.formerData(layout);
+        } catch (IOException e) {
+            System.err.println("fci-copy: cannot read the data of a former group: " + e.getMessage());
+            return Optional.of(new FormerData("", CopyPosition.UNKNOWN, List.of()));
+        }
+    }
+
     private void prepare(CopyGoal goal) throws CopyFailure {
         try {
             Files.createDirectories(layout.home());
             Files.setPosixFilePermissions(layout.home(), PosixFilePermissions.fromString("rwx------"));
             DurableFile.sync(layout.home().getParent());
             var file = PgPrimaryAccess.passwordFile(layout);
-            Files.writeString(file, "*:*:*:" + PgPrimaryAccess.ROLE + ":" + goal.secret().value() + "\n");
+            var line = "*:*:*:" + PgPrimaryAccess.ROLE + ":" + goal.secret().value() + "\n";
+            // The volume may be full.
+            if (!DurableFile.read(file).equals(line)) {
+                Files.writeString(file, line);
+            }
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         } catch (IOException e) {
             throw new CopyFailure("cannot write to " + layout.home() + ": " + e);
@@ -128,11 +177,14 @@ public final class PgDriver implements CopyDriver {
         seen.volume = Optional.of(layout.home());
         role = Optional.of(new PgRole(goal.secret()));
         data = Optional.of(new PgData(layout, CopyObservation.ownerOf(goal) + " " + node));
+        archive = Optional.of(new PgArchive(layout, CopyObservation.ownerOf(goal), node));
     }
 
     void start(CopyGoal goal, PgConfig.Managed managed) throws InterruptedException, CopyFailure {
         try {
+            archive().beforeStart();
             server = Optional.of(new PgServer(layout, goal, managed, wake));
+            archive().start(server());
         } catch (IOException e) {
             throw new CopyFailure(
                     "PostgreSQL cannot be started: " + (e instanceof FileSystemException ? e : e.getMessage()));
@@ -160,8 +212,13 @@ public final class PgDriver implements CopyDriver {
         seen.offer = Optional.empty();
         seen.primary = Optional.empty();
         var stopping = server();
+        var checkedAt = new AtomicLong(now);
         enter((_, later) -> {
             if (stopping.process.isAlive() && later - now < limitMillis) {
+                if (later - checkedAt.get() >= ARCHIVER_MILLIS) {
+                    checkedAt.set(later);
+                    stopping.abandonArchiver();
+                }
                 return BUSY_MILLIS;
             }
             stopping.kill();
@@ -191,6 +248,9 @@ public final class PgDriver implements CopyDriver {
     }
 
     private void endChecks() throws InterruptedException {
+        if (archive.isPresent()) {
+            archive().stop();
+        }
         if (health.isPresent()) {
             health.get().cancel();
             health = Optional.empty();
@@ -203,12 +263,16 @@ public final class PgDriver implements CopyDriver {
         endChecks();
         if (server.isPresent()) {
             server().shutDown();
-            // A node without a daemon stops its primary this way, and a shutdown waits even for a hung archiver.
-            if (server().isSynchronousPrimary && !server().process.awaitExit(PgPrimary.SHUTDOWN_MILLIS)) {
-                System.err.println("fci-copy: the primary's shutdown takes too long; killing it");
-                server().kill();
+            // A node without a daemon stops its primary this way. A suspension uses up only one of these waits.
+            for (long waited = ARCHIVER_MILLIS; !server().process
+                    .awaitExit(ARCHIVER_MILLIS); waited += ARCHIVER_MILLIS) {
+                server().abandonArchiver();
+                if (server().isSynchronousPrimary && waited >= PgPrimary.SHUTDOWN_MILLIS) {
+                    System.err.println("fci-copy: the primary's shutdown takes too long; killing it");
+                    server().kill();
+                }
             }
-            server().process.awaitExit();
+            server().config.discard();
             noteFinalPosition();
         }
         if (data.isPresent() && data().id().isPresent()) {

@@ -4,15 +4,22 @@ import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyFacts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Checks a server every two seconds with a new connection, and does its housekeeping there: a hung postmaster still
 /// serves old connections, and a hung disk still answers queries. Thread-safe.
 final class PgHealth {
     private static final long INTERVAL_MILLIS = 2_000;
+    private static final int MAX_ARCHIVE_FAILURES = 3;
+    private static final String OUT_OF_TRANSACTION_IDS = "54000";
     /// It forces a commit record and a flush, without a table.
     static final String COMMIT = "select pg_logical_emit_message(true, 'fci', '')";
 
@@ -21,9 +28,17 @@ final class PgHealth {
     private final PgRole role;
     private final BackgroundJob<Void> job;
     private volatile Optional<CopyGoal.Lead> primary = Optional.empty();
-    private volatile String trouble = "";
-    private volatile String note = "";
+    private volatile Findings findings = new Findings();
     private volatile String configuration = "";
+    private int archiveFailures;
+
+    /// Of one check, which alone changes them.
+    private static final class Findings {
+        final List<String> notes = new ArrayList<>();
+        final List<String> remarks = new ArrayList<>();
+        final Set<CopyFacts.Fault> faults = EnumSet.noneOf(CopyFacts.Fault.class);
+        String trouble = "";
+    }
 
     PgHealth(PgLayout layout, PgServer server, PgRole role) {
         this.layout = layout;
@@ -46,9 +61,12 @@ final class PgHealth {
         if (job.isDone()) {
             job.result();
         }
-        seen.trouble = trouble;
+        var found = findings;
+        seen.trouble = found.trouble;
+        seen.faults.addAll(found.faults);
+        seen.remarks = String.join("; ", found.remarks);
         seen.configuration = configuration;
-        seen.note = seen.note.isEmpty() ? note : seen.note;
+        seen.note = seen.note.isEmpty() ? String.join("; ", found.notes) : seen.note;
     }
 
     void cancel() throws InterruptedException {
@@ -56,65 +74,118 @@ final class PgHealth {
     }
 
     private void check() throws InterruptedException {
-        var notes = new ArrayList<>(server.config.remarks);
+        var found = new Findings();
+        found.notes.addAll(server.config.remarks);
         var failing = "PostgreSQL accepts no connection: ";
-        try (var session = connect(notes)) {
+        try (var session = connect(found)) {
             var lead = primary;
             if (lead.isPresent()) {
                 failing = "PostgreSQL cannot commit: ";
-                session.query(COMMIT);
+                commit(session, found);
             }
-            trouble = "";
-            maintain(session, lead, notes);
+            maintain(session, lead, found);
         } catch (IOException e) {
-            // Neither a restart nor a failover helps against too many clients.
-            boolean full = e instanceof PgSession.Rejected rejected
-                    && rejected.code.equals(PgSession.TOO_MANY_CONNECTIONS);
-            trouble = full ? "" : failing + e.getMessage();
+            if (e instanceof PgSession.Rejected rejected && rejected.isRefusal()) {
+                // Neither a restart nor a failover would help.
+                found.faults.add(CopyFacts.Fault.REFUSES_FCI);
+                found.notes.add(e.getMessage());
+            } else {
+                found.trouble = failing + e.getMessage();
+            }
         }
-        note = String.join("; ", notes);
+        findings = found;
     }
 
-    private PgSession connect(List<String> notes) throws IOException, InterruptedException {
+    private static void commit(PgSession session, Findings found) throws IOException {
+        try {
+            session.query(COMMIT);
+        } catch (PgSession.Rejected e) {
+            if (!e.code.equals(OUT_OF_TRANSACTION_IDS)) {
+                throw e;
+            }
+            found.faults.add(CopyFacts.Fault.REFUSES_WRITES);
+            found.notes.add(e.getMessage());
+        }
+    }
+
+    private PgSession connect(Findings found) throws IOException, InterruptedException {
         try {
             return server.connect(false, PgServer.TIMEOUT);
         } catch (PgSession.Rejected e) {
             if (!e.code.equals(PgSession.TOO_MANY_CONNECTIONS)) {
                 throw e;
             }
-            notes.add("all its connections are in use");
+            found.notes.add("all its connections are in use");
             return server.connect(true, PgServer.TIMEOUT);
         }
     }
 
-    private void maintain(PgSession session, Optional<CopyGoal.Lead> lead, List<String> notes)
-            throws InterruptedException {
+    private void maintain(PgSession session, Optional<CopyGoal.Lead> lead, Findings found) throws InterruptedException {
         try {
-            server.reloadRules();
-            if (server.config.isFrozen()) {
-                notes.add("its configuration has an error, and is ignored until that is fixed");
-                layout.setting("port");
-                server.config.freeze(Optional.empty());
-                server.signal("HUP");
-            }
-            configuration = digest(session);
-            // Only a rule that cannot be parsed has no type. The error itself may quote a password.
-            if (!session.query("select 1 from pg_hba_file_rules where type is null").isEmpty()) {
-                notes.add("its pg_hba.conf has an error, so the server keeps its old rules and could not restart");
-            }
+            inspectSlots(session, lead.isPresent(), found);
             if (lead.isPresent()) {
+                inspectPrimary(session, found);
                 role.ensure(session);
                 PgSlots.maintain(session, lead.get());
-                session.query(
-                        "select 'logical slots do not fail over' where exists (select from pg_replication_slots"
-                                + " where slot_type = 'logical')"
-                                + " union all select 'it has tablespaces, so no copy can be cloned' where exists"
-                                + " (select from pg_tablespace where oid >= 16384)")
-                        .forEach(row -> notes.add(row.getFirst()));
             }
+            maintainConfiguration(session, found);
         } catch (IOException e) {
-            notes.add(e.getMessage());
+            found.notes.add(e.getMessage());
         }
+    }
+
+    private void maintainConfiguration(PgSession session, Findings found) throws IOException, InterruptedException {
+        server.reloadRules();
+        server.config.user.read(session);
+        var overridden = server.config.overridden();
+        if (!overridden.isEmpty()) {
+            found.remarks.add("FCI overrides " + String.join(", ", overridden));
+        }
+        // Only a rule that cannot be parsed has no type. The error itself may quote a password.
+        if (!server.config.hasUserRules()
+                || !session.query("select 1 from pg_hba_file_rules where type is null").isEmpty()) {
+            found.notes.add("its pg_hba.conf has an error, so the server keeps its old rules and could not restart");
+        }
+        if (server.config.isFrozen()) {
+            found.notes.add("its configuration has an error, and is ignored until that is fixed");
+            layout.setting("port");
+            server.config.freeze(Optional.empty());
+            server.signal("HUP");
+        }
+        configuration = digest(session);
+    }
+
+    private static void inspectSlots(PgSession session, boolean primary, Findings found) throws IOException {
+        var slots = session.query("select slot_name, active from pg_replication_slots where not temporary"
+                + " and not starts_with(slot_name, '" + PgPrimaryAccess.SLOT_PREFIX + "') order by active, 1 limit 10");
+        if (!slots.isEmpty()) {
+            found.remarks.add("its replication slots do not fail over: "
+                    + slots.stream().map(List::getFirst).collect(Collectors.joining(", ")));
+            if (!primary && slots.getFirst().getLast().equals("f")) {
+                found.faults.add(CopyFacts.Fault.STRANDED_SLOT);
+            }
+        }
+    }
+
+    private void inspectPrimary(PgSession session, Findings found) throws IOException {
+        var row = session.row("select exists (select from pg_tablespace where oid >= 16384),"
+                + " last_failed_time > coalesce(last_archived_time, '-infinity') and exists"
+                + " (select from pg_ls_dir('pg_wal/archive_status') name where name like '%.ready')"
+                + " from pg_stat_archiver");
+        // The server tries again after a second.
+        archiveFailures = row.getLast().equals("t") ? Math.min(archiveFailures + 1, MAX_ARCHIVE_FAILURES) : 0;
+        if (archiveFailures == MAX_ARCHIVE_FAILURES) {
+            found.faults.add(CopyFacts.Fault.ARCHIVE_FAILS);
+        }
+        var obstacle = row.getFirst().equals("t")
+                ? Optional.of("it has tablespaces")
+                : PgData.list(layout.data()).stream().filter(file -> !Files.isReadable(file)
+                        && (Files.isRegularFile(file) || Files.isDirectory(file))).findFirst()
+                        .map(file -> "it cannot read " + file);
+        obstacle.ifPresent(why -> {
+            found.faults.add(CopyFacts.Fault.NOT_CLONEABLE);
+            found.remarks.add(why);
+        });
     }
 
     private String digest(PgSession session) throws IOException {

@@ -1,7 +1,11 @@
 package io.fci.copy.postgresql;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fci.copy.driver.DurableFile;
 import io.fci.copy.driver.ToolRun;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -17,6 +23,8 @@ import java.util.stream.Stream;
 /// @param walLimitBytes 0: a fifth of the volume
 public record PgLayout(Path data, Path bin, Path config, long walLimitBytes) {
     private static final Pattern LOCATION = Pattern.compile("([0-9A-F]{1,8})/([0-9A-F]{1,8})");
+    private static final Pattern VARIABLE = Pattern
+            .compile("\\s*([A-Za-z_]\\w*)\\s*(?:=|\\s)\\s*(?:'((?:[^'\\\\]|\\\\.|'')*+)'|([^\\s#']+))\\s*(?:#.*)?");
     static final Duration TOOL_TIMEOUT = Duration.ofSeconds(30);
 
     public static PgLayout of(List<String> arguments) {
@@ -46,6 +54,21 @@ public record PgLayout(Path data, Path bin, Path config, long walLimitBytes) {
         return run(TOOL_TIMEOUT, "postgres", "-C", name, "-D",
                 (Files.isDirectory(data) ? data : config.getParent()).toString(),
                 "--config-file=" + config);
+    }
+
+    /// The variables that `pg_ctlcluster` would give the server, which passes them on to its archive command.
+    Map<String, String> environment() throws IOException {
+        var variables = new TreeMap<>(Map.of("PGDATA", data.toString()));
+        if (!config.startsWith(data)) {
+            var own = config.resolveSibling("environment");
+            var file = Files.notExists(own) && config.startsWith("/etc/postgresql")
+                    ? Path.of("/etc/postgresql-common/environment")
+                    : own;
+            new String(DurableFile.read(file).getBytes(StandardCharsets.ISO_8859_1), UTF_8).lines()
+                    .map(VARIABLE::matcher).filter(Matcher::matches).forEach(line -> variables.put(line.group(1),
+                            line.group(2) == null ? line.group(3) : line.group(2).replaceAll("[\\\\'](.)", "$1")));
+        }
+        return variables;
     }
 
     /// The major version of the programs.

@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /// The primary of one epoch.
 final class PgPrimary implements PgStage {
@@ -29,6 +30,7 @@ final class PgPrimary implements PgStage {
     private static final long CHANGING_MILLIS = 1_000;
     private static final String STATUS = "select " + PgServer.MANAGED_COLUMNS + ", pg_current_wal_flush_lsn() - '0/0', "
             + COMMITS_WAIT
+            + ", (select min(backend_xid::text) from pg_stat_get_activity(null) where wait_event = 'SyncRep')"
             + "; select application_name, flush_lsn - '0/0', coalesce(replay_lsn - '0/0', 0) from pg_stat_replication"
             + " where usename = '" + PgPrimaryAccess.ROLE
             + "' and state in ('catchup', 'streaming') and flush_lsn is not null";
@@ -39,6 +41,8 @@ final class PgPrimary implements PgStage {
     private final CopyPosition fork;
     private final PgWaitSet set;
     private Optional<BackgroundJob<Boolean>> checkpoint = Optional.empty();
+    private Optional<BackgroundJob<Boolean>> firstCheckpoint = Optional.empty();
+    private final PgReplayWaits replayWaits = new PgReplayWaits();
     private long changedAt;
     private OptionalLong asynchronousTerm;
 
@@ -78,6 +82,7 @@ final class PgPrimary implements PgStage {
         asynchronousTerm = termIfAsynchronous(lead.get());
         driver.server().isSynchronousPrimary = asynchronousTerm.isEmpty();
         driver.health().lead(lead.get());
+        driver.archive().lead(lead.get().term(), goal.peers());
         if (lead.get().set().version() == firstVersion) {
             // No copy follows until the log has the fork, and that changes the set.
             publish(lead.get(), new TreeMap<>());
@@ -87,6 +92,10 @@ final class PgPrimary implements PgStage {
         boolean inForce = set.apply(lead.get().set(), now);
         changedAt = set.version() != before ? now : changedAt;
         observe(lead.get(), now);
+        if (firstCheckpoint.isEmpty() && set.isAcknowledged()) {
+            // Until its first checkpoint, which the server spreads over minutes, this copy could not be rewound.
+            firstCheckpoint = Optional.of(inBackground("checkpoint"));
+        }
         if (now - changedAt >= CHANGING_MILLIS) {
             return inForce ? CopyDriver.IDLE_MILLIS : CopyDriver.BUSY_MILLIS;
         }
@@ -102,25 +111,36 @@ final class PgPrimary implements PgStage {
         driver.seen.position = new CopyPosition(lead.term(), Long.parseLong(rows.getFirst().get(3)));
         driver.seen.commitsWait = rows.getFirst().get(4).equals("t");
         driver.seen.note = "";
+        replayWaits.observe(rows.getFirst().get(5), driver.seen.position.offset(),
+                lead.set().dataIds().stream().map(id -> followers.getOrDefault(id, new CopyStatus.Follower(0, 0)))
+                        .toList(),
+                now);
         publish(lead, followers);
     }
 
     private void publish(CopyGoal.Lead lead, SortedMap<String, CopyStatus.Follower> followers) {
         if (lead.leaving() && checkpoint.isEmpty()) {
             // The shutdown then has little to write.
-            var server = driver.server();
-            checkpoint = Optional.of(new BackgroundJob<>(() -> {
-                try (var session = server.connect(UNBOUNDED)) {
-                    session.query("checkpoint");
-                    return session.query(endOtherSenders(lead.set())).isEmpty();
-                }
-            }, driver.wake));
+            checkpoint = Optional.of(inBackground("checkpoint", endOtherSenders(lead.set())));
         }
         driver.seen.end = asynchronousTerm.stream()
                 .mapToObj(term -> FinalPosition.unknown(term, FinalPosition.Persistence.ALWAYS)).findFirst();
         driver.seen.primary = Optional
                 .of(new CopyStatus.Primary(epoch, fork, set.version(), set.isAcknowledged(), set.isTampered(),
-                        checkpoint.filter(BackgroundJob::isDone).isPresent(), followers));
+                        checkpoint.filter(BackgroundJob::isDone).isPresent(), followers,
+                        driver.server().config.waitsForReplay() || replayWaits.areRecent()));
+    }
+
+    private BackgroundJob<Boolean> inBackground(String... statements) {
+        var server = driver.server();
+        return new BackgroundJob<>(() -> {
+            try (var session = server.connect(UNBOUNDED)) {
+                for (var statement : statements) {
+                    session.query(statement);
+                }
+                return true;
+            }
+        }, driver.wake);
     }
 
     /// A shutdown waits for every WAL sender. One whose host is unreachable would get the server killed, and this copy
@@ -137,8 +157,8 @@ final class PgPrimary implements PgStage {
     @Override
     public void leave() throws InterruptedException {
         set.cancel();
-        if (checkpoint.isPresent()) {
-            checkpoint.get().cancel();
+        for (var job : Stream.concat(firstCheckpoint.stream(), checkpoint.stream()).toList()) {
+            job.cancel();
         }
     }
 }

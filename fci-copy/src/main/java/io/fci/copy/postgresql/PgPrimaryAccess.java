@@ -58,8 +58,18 @@ record PgPrimaryAccess(PgLayout layout, CopyGoal.Follow primary, String node) {
         return answer.substring("primary".length()).strip();
     }
 
+    /// As a WAL sender, which needs no free connection: commits that wait for this copy may hold them all.
     String run(String sql, Duration timeout) throws IOException, InterruptedException {
+        return psql(forTools() + " replication=database", sql, timeout);
+    }
+
+    /// Fails if `pg_rewind` would get no connection.
+    void requireOrdinaryConnection() throws IOException, InterruptedException {
+        psql(forTools(), "select", PgLayout.TOOL_TIMEOUT);
+    }
+
+    private String psql(String connection, String sql, Duration timeout) throws IOException, InterruptedException {
         return layout.run(timeout, "psql", "--no-psqlrc", "--no-password", "--no-align", "--tuples-only", "--quiet",
-                "--dbname", forTools(), "--command", sql);
+                "--dbname", connection, "--command", sql);
     }
 }

@@ -69,6 +69,7 @@ final class PgPromotion implements PgStage {
 
     private void request(long now) throws IOException, InterruptedException {
         var server = driver.server();
+        driver.archive().beforePromotion();
         driver.timelines.completeForkSegments(false);
         driver.timelines.skipTo(lead.term());
         if (!connectable) {

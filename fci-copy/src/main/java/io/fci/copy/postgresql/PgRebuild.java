@@ -16,10 +16,16 @@ final class PgRebuild implements PgStage {
     private static final long MIN_RETRY_MILLIS = 1_000;
     private static final long MAX_RETRY_MILLIS = 60_000;
     private static final long STALL_MILLIS = 30_000;
+    /// Fails if the primary has a file that neither a rewind nor a clone could read.
+    private static final String READ_FILES = "select sum(case when file.isdir"
+            + " then (select count(*) from pg_ls_dir(name, true, false))"
+            + " when file.size > 0 then length(pg_read_binary_file(name, 0, 1, true)) end)"
+            + " from pg_ls_dir('.', true, false) name, pg_stat_file(name, true) file";
 
     private final PgDriver driver;
     private final CopyGoal.Follow primary;
     private final PgPrimaryAccess access;
+    private final PgHostFiles hostFiles;
     private volatile boolean rewinds;
     /// Whether the last attempt got past its checks.
     private volatile boolean began;
@@ -32,6 +38,7 @@ final class PgRebuild implements PgStage {
         this.driver = driver;
         this.primary = primary;
         this.access = driver.access(primary);
+        this.hostFiles = new PgHostFiles(driver.layout);
         this.rewinds = rewinds;
     }
 
@@ -95,28 +102,54 @@ final class PgRebuild implements PgStage {
             throw new IOException("the primary has tablespaces, which FCI cannot clone");
         }
         PgData.requireNoMount(layout.data());
-        driver.data().clearWork();
+        access.run(READ_FILES, PgLayout.TOOL_TIMEOUT);
         if (rewinds) {
-            rewind(layout);
+            requireConnection();
+        }
+        driver.data().clearWork();
+        hostFiles.save();
+        driver.archive().beforeRebuild();
+        if (rewinds) {
+            rewind(layout, facts[1].equals("0"));
         } else {
             clone(layout, Long.parseLong(facts[2]));
         }
+        hostFiles.restoreInto(driver.data().work());
         driver.data().install();
+        hostFiles.forget();
         return true;
     }
 
-    private void rewind(PgLayout layout) throws IOException, InterruptedException {
+    /// @param cloneable whether a clone could follow a rewind that fails
+    private void rewind(PgLayout layout, boolean cloneable) throws IOException, InterruptedException {
         // pg_rewind takes the primary's timeline from its last checkpoint.
         access.run("checkpoint", PgPrimary.UNBOUNDED);
+        if (!cloneable) {
+            layout.run(PgPrimary.UNBOUNDED, "pg_rewind", "--dry-run", "--no-ensure-shutdown", "--target-pgdata",
+                    layout.data().toString(), "--source-server", access.forTools());
+        }
         began = true;
         driver.data().moveToWork();
+        hostFiles.removeFrom(driver.data().work());
         layout.run(PgPrimary.UNBOUNDED, "pg_rewind", "--no-ensure-shutdown", "--target-pgdata",
                 driver.data().work().toString(), "--source-server", access.forTools());
     }
 
+    /// A rewind needs an ordinary connection. It can wait for one, unless commits hold them all and wait for this copy.
+    private void requireConnection() throws IOException, InterruptedException {
+        try {
+            access.requireOrdinaryConnection();
+        } catch (IOException e) {
+            rewinds = !access.ask(PgPrimary.COMMITS_WAIT, PgLayout.TOOL_TIMEOUT).equals("true");
+            throw e;
+        }
+    }
+
     /// The stale copy stays until the clone is complete, if there is room for both.
     private void clone(PgLayout layout, long bytes) throws IOException, InterruptedException {
-        long free = layout.freeBytes() + (driver.data().mayErase() ? PgData.size(layout.data()) : 0);
+        long erasable = driver.data().mayErase() ? PgData.size(layout.data()) : 0;
+        driver.archive().makeRoom(bytes - erasable - layout.freeBytes());
+        long free = layout.freeBytes() + erasable;
         if (free < bytes) {
             throw new IOException("a clone needs " + (bytes >> 20) + " MB, and " + layout.data().getParent() + " has "
                     + (free >> 20) + " MB free");
@@ -142,13 +175,16 @@ final class PgRebuild implements PgStage {
     private final class FirstStart implements PgStage {
         private final String id;
         private final PgProgress progress = new PgProgress();
+        private final PgQuestions questions = new PgQuestions(driver);
+        /// A position of the primary that is past the end of the rebuild.
+        private Optional<String> mark = Optional.empty();
 
         FirstStart(String id) {
             this.id = id;
         }
 
         @Override
-        public long step(CopyGoal goal, long now) throws IOException, InterruptedException {
+        public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
             var server = driver.server();
             if (!goal.task().equals(primary)) {
                 return driver.shutDown(0, now, driver::open);
@@ -163,12 +199,37 @@ final class PgRebuild implements PgStage {
                     return progress.pause(now);
                 }
             } catch (IOException e) {
-                // It accepts no connection until it is consistent.
-                return progress.pause(now);
+                // It accepts no connection until it is consistent, or during a transaction with many savepoints.
+                return progress.pause(now) > CopyDriver.IDLE_MILLIS && hasReplayedTheMark(now)
+                        ? identified(new PgClosedStandby(driver, Optional.of(primary)))
+                        : progress.pause(now);
             }
+            return identified(new PgStandby(driver, Optional.of(primary)));
+        }
+
+        private boolean hasReplayedTheMark(long now) throws InterruptedException, CopyFailure {
+            try {
+                if (mark.isEmpty()) {
+                    mark = questions.ask(primary, "pg_current_wal_flush_lsn()", now);
+                    return false;
+                }
+                return questions.ask(primary, "exists (select from pg_stat_replication where application_name = '" + id
+                        + "' and replay_lsn >= " + PgConfig.quoted(mark.get()) + ")", now).equals(Optional.of("true"));
+            } catch (IOException e) {
+                problem = "it cannot reach the primary: " + e.getMessage();
+                return false;
+            }
+        }
+
+        private long identified(PgStage next) throws IOException, InterruptedException {
             driver.data().identify(id);
             driver.seen.dataId = id;
-            return driver.enter(new PgStandby(driver, Optional.of(primary)));
+            return driver.enter(next);
+        }
+
+        @Override
+        public void leave() throws InterruptedException {
+            questions.cancel();
         }
     }
 }

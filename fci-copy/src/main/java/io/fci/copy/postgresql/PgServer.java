@@ -1,6 +1,7 @@
 package io.fci.copy.postgresql;
 
 import io.fci.copy.driver.CopyFailure;
+import io.fci.copy.driver.DurableFile;
 import io.fci.copy.driver.ServerProcess;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyPosition;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// One run of the server. It always begins as a standby that cannot commit, whatever the copy was before.
@@ -41,7 +41,8 @@ final class PgServer {
         config.writeRules();
         config.write(managed);
         prepareFiles();
-        process = new ServerProcess("PostgreSQL", layout.command("postgres", config.arguments()), wake);
+        process = new ServerProcess("PostgreSQL", layout.command("postgres", config.arguments()), layout.environment(),
+                wake);
     }
 
     private void prepareFiles() throws IOException, CopyFailure {
@@ -143,10 +144,7 @@ final class PgServer {
     private void repair(long now) throws IOException, InterruptedException {
         var session = session();
         if (!config.isFrozen() && session.query("select from pg_file_settings where applied limit 1").isEmpty()) {
-            config.freeze(Optional.of(
-                    session.query("select name, setting from pg_settings where source = 'configuration file'").stream()
-                            .map(row -> row.getFirst() + " = " + PgConfig.quoted(row.getLast()))
-                            .collect(Collectors.joining("\n"))));
+            config.freeze(Optional.of(config.user.lastValid(session)));
         }
         configure(config.managed(), now);
     }
@@ -179,6 +177,28 @@ final class PgServer {
         }
     }
 
+    /// The server's own processes with this word in their titles.
+    List<ProcessHandle> processes(String kind) {
+        return process.handle().children().filter(child -> {
+            try {
+                return DurableFile.read(Path.of("/proc/" + child.pid() + "/cmdline"))
+                        .matches("(?s)postgres: (.*?: )?" + kind + "\\b.*");
+            } catch (IOException e) {
+                // It has exited.
+                return false;
+            }
+        }).toList();
+    }
+
+    /// Ends a shutdown that only waits for the archive. A running archive command goes on, because a kill could leave
+    /// half a file in the archive. [PgArchive] takes care of the rest.
+    void abandonArchiver() throws IOException, InterruptedException {
+        var archiver = processes("archiver");
+        if (!archiver.isEmpty() && layout.shutdownCheckpoint().isPresent() && processes("walsender").isEmpty()) {
+            archiver.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
     /// Begins a fast shutdown.
     void shutDown() throws IOException, InterruptedException {
         signal("INT");
@@ -187,6 +207,7 @@ final class PgServer {
 
     void kill() throws IOException, InterruptedException {
         ServerProcess.kill(process.handle());
+        config.discard();
         closeSession();
     }
 }

@@ -38,6 +38,12 @@ final class PgSession implements AutoCloseable {
             return code.startsWith("57");
         }
 
+        /// Whether the server works, and only denies this role, database or request.
+        boolean isRefusal() {
+            return isAuthentication() || code.startsWith("3D") || code.startsWith("42") || code.equals("55000")
+                    || code.equals(TOO_MANY_CONNECTIONS);
+        }
+
         boolean isAuthentication() {
             return code.startsWith("28");
         }
@@ -78,7 +84,23 @@ final class PgSession implements AutoCloseable {
                 .write(ByteBuffer.allocate(5 + body.length).put((byte) type).putInt(4 + body.length).put(body).array());
     }
 
+    /// Reads past an error, so that a session which the server keeps open stays usable.
     private List<List<String>> results() throws IOException {
+        try {
+            return rows();
+        } catch (Rejected rejected) {
+            try {
+                if (!rejected.isAuthentication()) {
+                    rows();
+                }
+            } catch (IOException closed) {
+                rejected.addSuppressed(closed);
+            }
+            throw rejected;
+        }
+    }
+
+    private List<List<String>> rows() throws IOException {
         var rows = new ArrayList<List<String>>();
         while (true) {
             var head = ByteBuffer.wrap(connection.read(5));
@@ -122,7 +144,6 @@ final class PgSession implements AutoCloseable {
         return new Rejected(code, message);
     }
 
-    /// A session is closed after any error, because its next reply would be that of the failed query.
     @Override
     public void close() throws IOException {
         try (connection) {

@@ -1,6 +1,5 @@
 package io.fci.copy.postgresql;
 
-import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
@@ -32,7 +31,7 @@ final class PgStandby implements PgStage {
     private final PgDriver driver;
     private final CopyObservation seen;
     private Optional<CopyGoal.Follow> upstream;
-    private Optional<Question> question = Optional.empty();
+    private final PgQuestions questions;
     private Row row = new Row(0, 0, "", false, false);
     private Optional<Row> identified = Optional.empty();
     private long replayedAt;
@@ -42,7 +41,9 @@ final class PgStandby implements PgStage {
     private long behindSince = NEVER;
     /// When the receiver last changed.
     private long receiverSince;
-    private long askedAt = Long.MIN_VALUE / 2;
+    /// How often the receiver has changed since the primary has been ahead.
+    private int receiverChanges;
+    private long pauseCheckedAt = Long.MIN_VALUE / 2;
     private String problem = "";
 
     /// @param receiver the process ID of the WAL receiver; may be empty
@@ -52,13 +53,12 @@ final class PgStandby implements PgStage {
         }
     }
 
-    private record Question(CopyGoal.Follow primary, BackgroundJob<String> answer) {}
-
     /// @param upstream that it is configured to follow already
     PgStandby(PgDriver driver, Optional<CopyGoal.Follow> upstream) {
         this.driver = driver;
         this.seen = driver.seen;
         this.upstream = upstream;
+        this.questions = new PgQuestions(driver);
         driver.beginChecks();
     }
 
@@ -85,10 +85,17 @@ final class PgStandby implements PgStage {
         }
         boolean configured = observe(now);
         seen.catchingUp = wanted.isPresent() && (upstream.isEmpty() || row.receiver().isEmpty() || !problem.isEmpty());
-        if (row.paused() && now - askedAt >= DIAGNOSIS_MILLIS) {
-            askedAt = now;
+        // A paused replay neither changes its upstream nor releases the commits that wait for it.
+        boolean blocks = goal.needed() && (!upstream.equals(wanted) || wanted.isEmpty() || row.receiver().isEmpty()
+                || driver.server().config.waitsForReplay());
+        if (row.paused() && (blocks || now - pauseCheckedAt >= DIAGNOSIS_MILLIS)) {
+            pauseCheckedAt = now;
             if (driver.server().config.needsRestart()) {
                 return driver.shutDown(RESTART_MILLIS, now, driver::open);
+            }
+            if (blocks) {
+                System.err.println("fci-copy: resuming the paused replay, because the group needs this copy");
+                driver.server().session().query("select pg_wal_replay_resume()");
             }
         }
         return upstream.isPresent() ? follow(upstream.get(), now) : seal(configured, wanted, now);
@@ -104,6 +111,7 @@ final class PgStandby implements PgStage {
         replayedAt = next.replayed() != row.replayed() ? now : replayedAt;
         streamedAt = next.received() > furthest ? now : streamedAt;
         furthest = Math.max(furthest, next.received());
+        receiverChanges = behindSince == NEVER ? 0 : receiverChanges + (next.receiver().equals(row.receiver()) ? 0 : 1);
         receiverSince = next.receiver().equals(row.receiver()) ? receiverSince : now;
         row = next;
         seen.enter(CopyReport.Phase.STANDBY);
@@ -221,7 +229,7 @@ final class PgStandby implements PgStage {
             System.err.println("fci-copy: the WAL receiver makes no progress; restarting the server");
             return driver.shutDown(0, now, driver::open);
         }
-        if (answer.get().equals("gone") || stuck) {
+        if (answer.get().equals("gone") || (stuck && (row.receiver().isEmpty() || receiverChanges > 2))) {
             System.err.println("fci-copy: " + (behindSince == NEVER
                     ? "the primary no longer has the WAL that this copy needs"
                     : "this copy makes no progress"));
@@ -233,21 +241,8 @@ final class PgStandby implements PgStage {
     /// Empty until the primary has answered.
     private Optional<String> ask(CopyGoal.Follow primary, String column, long now)
             throws InterruptedException, CopyFailure {
-        if (question.filter(each -> !each.primary().equals(primary)).isPresent()) {
-            leave();
-        }
-        if (question.isEmpty() && now - askedAt >= DIAGNOSIS_MILLIS) {
-            askedAt = now;
-            question = Optional.of(new Question(primary,
-                    new BackgroundJob<>(() -> driver.access(primary).ask(column, PgLayout.TOOL_TIMEOUT), driver.wake)));
-        }
-        var done = question.map(Question::answer).filter(BackgroundJob::isDone);
-        if (done.isEmpty()) {
-            return Optional.empty();
-        }
-        question = Optional.empty();
         try {
-            return Optional.of(done.get().result());
+            return questions.ask(primary, column, now);
         } catch (IOException e) {
             problem = "it cannot reach the primary: " + e.getMessage();
             behindSince = NEVER;
@@ -257,9 +252,6 @@ final class PgStandby implements PgStage {
 
     @Override
     public void leave() throws InterruptedException {
-        if (question.isPresent()) {
-            question.get().answer().cancel();
-            question = Optional.empty();
-        }
+        questions.cancel();
     }
 }

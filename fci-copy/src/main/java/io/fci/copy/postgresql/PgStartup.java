@@ -2,17 +2,12 @@ package io.fci.copy.postgresql;
 
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
-import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
-import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import java.io.IOException;
 import java.util.Optional;
 
 /// A server that replays the WAL that it has. Its position means nothing until that is done.
-///
-/// A server may reach the end without ever accepting a connection, for example if its last snapshot had too many
-/// subtransactions. It can still be promoted or rewound, which is all that it takes to get the group running.
 final class PgStartup implements PgStage {
     static final String REPLAY_IS_IDLE = "exists (select from pg_stat_get_activity(null) where backend_type = 'startup'"
             + " and wait_event = 'RecoveryRetrieveRetryInterval')";
@@ -46,26 +41,8 @@ final class PgStartup implements PgStage {
                 throw e;
             }
             return progress.stalledMillis(driver, now) >= STALL_MILLIS
-                    ? withoutConnection(goal, now)
+                    ? driver.enter(new PgClosedStandby(driver, Optional.empty()))
                     : progress.pause(now);
         }
-    }
-
-    private long withoutConnection(CopyGoal goal, long now) throws IOException, InterruptedException {
-        var seen = driver.seen;
-        if (seen.run.equals(goal.retiredRun())) {
-            seen.run = CopyObservation.randomId();
-        }
-        if (goal.task() instanceof CopyGoal.Follow primary) {
-            return PgRebuild.afterShutdown(driver, primary, now);
-        }
-        var lead = seen.lead(goal);
-        if (lead.isPresent()) {
-            return driver.enter(new PgPromotion(driver, lead.get(), false));
-        }
-        seen.enter(CopyReport.Phase.STANDBY);
-        seen.offer = Optional.of(new CopyReport.Offer(CopyPosition.UNKNOWN, driver.timelines.newest()));
-        seen.note = "it has replayed its WAL, but accepts no connection";
-        return CopyDriver.IDLE_MILLIS;
     }
 }

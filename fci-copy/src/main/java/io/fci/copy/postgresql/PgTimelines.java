@@ -45,7 +45,11 @@ record PgTimelines(Path wal) {
 
     /// Where the timeline begins; empty if this copy does not have it.
     Optional<CopyPosition> fork(long timeline) throws IOException {
-        return ancestors(DurableFile.read(file(timeline))).reversed().stream().findFirst();
+        return ancestorsOf(timeline).reversed().stream().findFirst();
+    }
+
+    List<CopyPosition> ancestorsOf(long timeline) throws IOException {
+        return ancestors(DurableFile.read(file(timeline)));
     }
 
     private Path file(long timeline) {

@@ -1,19 +1,22 @@
 package io.fci.copy.program;
 
 import io.fci.core.replication.CopyGoal;
-import io.fci.core.state.FinalPosition;
+import io.fci.core.state.CopyFacts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// What a driver does to its server. Each verb is idempotent; docs/replication.md has their contract.
 interface DriverVerbs {
     /// @param dataId empty without usable data
     /// @param connected a standby receives from its upstream
     /// @param followers the offset that each connected standby has flushed, by data ID
-    record Report(boolean primary, String dataId, long offset, boolean connected, Map<String, Long> followers) {}
+    /// @param term of its data; empty if the driver does not know terms
+    record Report(boolean primary, String dataId, OptionalLong term, long offset, boolean connected,
+            Map<String, Long> followers, CopyFacts facts) {}
 
     /// The arguments that the server needs beyond the user's.
     default List<String> serverArguments() {
@@ -27,6 +30,8 @@ interface DriverVerbs {
     void open(CopyGoal goal);
 
     /// May run beside another verb.
+    ///
+    /// @throws ServerRefusal if the server is alive, but does not let the driver in
     Report status() throws IOException, InterruptedException;
 
     void adopt() throws IOException, InterruptedException;
@@ -46,10 +51,13 @@ interface DriverVerbs {
 
     void demote() throws IOException, InterruptedException;
 
-    /// A program's position after a restart shows whether it has kept its data.
-    default FinalPosition.Persistence persistence() throws IOException {
-        return FinalPosition.Persistence.AT_STOP;
+    /// A number that changes while a stopping server makes progress with its save.
+    default long savedBytes() {
+        return 0;
     }
+
+    /// The server has saved its data and exited.
+    default void stopped() throws InterruptedException {}
 
     void waitFor(List<String> dataIds) throws IOException, InterruptedException;
 }

@@ -1,16 +1,22 @@
 package io.fci.copy.program;
 
+import io.fci.copy.driver.ServerRefusal;
 import io.fci.copy.driver.ToolRun;
 import io.fci.core.command.Command.Report;
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyFacts;
+import io.fci.core.state.FinalPosition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,6 +31,8 @@ final class ProgramVerbs implements DriverVerbs {
     /// A rebuild is cancelled when its primary is gone, and the daemon limits a promotion.
     private static final Duration UNBOUNDED = Duration.ofDays(3_650);
     private static final Pattern DIRECTORY = Pattern.compile("data-directory\\s+(/[ -~]*)");
+    private static final Map<String, CopyFacts.Fault> FAULTS = Map.of("refuses driver", CopyFacts.Fault.REFUSES_FCI,
+            "refuses writes", CopyFacts.Fault.REFUSES_WRITES, "disk fails", CopyFacts.Fault.CANNOT_STORE);
 
     private final List<String> driver;
     private final Map<String, String> environment = new ConcurrentHashMap<>();
@@ -43,7 +51,9 @@ final class ProgramVerbs implements DriverVerbs {
             throws IOException, InterruptedException {
         var run = ToolRun.of(Stream.of(driver, List.of(verb), arguments).flatMap(List::stream).toList(), environment,
                 timeout);
-        return new ToolRun(run.program() + " " + verb, run.status(), run.output(), run.errors());
+        var secret = Objects.requireNonNull(environment.get("FCI_SECRET"));
+        return new ToolRun(run.program() + " " + verb, run.status(), run.output().replace(secret, "***"),
+                run.errors().replace(secret, "***"));
     }
 
     @Override
@@ -63,8 +73,10 @@ final class ProgramVerbs implements DriverVerbs {
     static Report parse(String printed) throws IOException {
         var values = new HashMap<String, String>();
         var followers = new TreeMap<String, Long>();
+        var faults = new TreeSet<CopyFacts.Fault>();
         for (var line : printed.lines().map(String::strip).toList()) {
             var words = line.split("\\s+");
+            Optional.ofNullable(FAULTS.get(String.join(" ", words))).ifPresent(faults::add);
             boolean valid = switch (words[0]) {
                 case "role" -> line.matches("role\\s+(primary|standby)");
                 case "id" -> line.matches("id(\\s+[\\w.-]{1,64})?");
@@ -80,12 +92,19 @@ final class ProgramVerbs implements DriverVerbs {
                 followers.put(words[1], Long.parseLong(words[2]));
             }
         }
+        if (faults.contains(CopyFacts.Fault.REFUSES_FCI)) {
+            throw new ServerRefusal("the server refuses its driver");
+        }
         if (!values.containsKey("role")) {
             throw new IOException("the driver's status has no role");
         }
-        return new Report(values.get("role").equals("primary"), values.getOrDefault("id", ""),
+        return new Report(values.get("role").equals("primary"), values.getOrDefault("id", ""), OptionalLong.empty(),
                 Long.parseLong(values.getOrDefault("position", "0")),
-                !values.getOrDefault("connected", "").equals("no"), followers);
+                !values.getOrDefault("connected", "").equals("no"), followers,
+                // A position after a restart shows whether the server has kept its data.
+                new CopyFacts(Optional.of(values.getOrDefault("durable", "").equals("no")
+                        ? FinalPosition.Persistence.NONE
+                        : FinalPosition.Persistence.AT_STOP), faults, "", Optional.empty()));
     }
 
     @Override

@@ -35,22 +35,50 @@ final class RedisFiles {
     /// Also a dump that the server has not loaded, as with `appendonly`: `SAVE` and the synchronisation replace it.
     void setDataAside() throws IOException {
         var info = redis.info();
-        boolean hasKeys = info.keySet().stream().anyMatch(name -> name.matches("db[0-9]+"));
+        boolean hasKeys = hasKeys(info);
         if (Files.exists(dump) && (!hasKeys || !"0".equals(info.get("aof_enabled")))) {
-            DurableFile.sync(Files.move(dump, freeNameBesideDump()).getParent());
+            DurableFile.sync(Files.move(dump, freeNameBeside(dump)).getParent());
         }
         if (hasKeys) {
             // Without this setting, a replica that has no link refuses the command.
-            redis.pipeline(SAVE_TIMEOUT, List.of(List.of("CONFIG", "SET", SERVE_STALE, "yes"), List.of("SAVE"),
+            redis.slowPipeline(SAVE_TIMEOUT, List.of(List.of("CONFIG", "SET", SERVE_STALE, "yes"), List.of("SAVE"),
                     List.of("CONFIG", "SET", SERVE_STALE, redis.setting(SERVE_STALE))));
-            DurableFile.sync(Files.createLink(freeNameBesideDump(), dump).getParent());
+            DurableFile.sync(Files.createLink(freeNameBeside(dump), dump).getParent());
         }
     }
 
-    private Path freeNameBesideDump() {
-        var aside = Path.of(dump + ".before-fci");
+    static boolean hasKeys(Map<String, String> info) {
+        return info.keySet().stream().anyMatch(name -> name.matches("db[0-9]+"));
+    }
+
+    /// Links the files that the server has loaded. A full synchronisation replaces them, and never writes into them.
+    void keepLoadedFiles() throws IOException {
+        var directory = redis.setting("appenddirname");
+        var loaded = redis.setting("appendonly").equals("no")
+                ? dump
+                : dump.resolveSibling(directory.isEmpty() ? redis.setting("appendfilename") : directory);
+        var aside = freeNameBeside(loaded);
+        if (Files.isDirectory(loaded)) {
+            Files.createDirectory(aside);
+            try (var files = Files.newDirectoryStream(loaded, Files::isRegularFile)) {
+                for (var file : files) {
+                    Files.createLink(aside.resolve(file.getFileName()), file);
+                }
+            }
+            DurableFile.sync(aside);
+        } else if (Files.exists(loaded)) {
+            Files.createLink(aside, loaded);
+        } else {
+            return;
+        }
+        DurableFile.sync(aside.getParent());
+        System.err.println("fci-copy: the position of this data is unknown, so it is kept as " + aside);
+    }
+
+    private static Path freeNameBeside(Path file) {
+        var aside = Path.of(file + ".before-fci");
         for (int number = 2; Files.exists(aside); number++) {
-            aside = Path.of(dump + ".before-fci." + number);
+            aside = Path.of(file + ".before-fci." + number);
         }
         return aside;
     }
@@ -84,9 +112,13 @@ final class RedisFiles {
         }
     }
 
-    /// Writes `idLine` once a restart would load the primary's data. Failures are retried here, because a repeat of the
-    /// whole rebuild would make the primary send everything again.
-    void awaitClone(RedisCloneProgress progress, LongSupplier monotonicNanos, Path idFile, String idLine)
+    interface Completion {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /// Runs `completion` once a restart would load the primary's data. Failures are retried here, because a repeat of
+    /// the whole rebuild would make the primary send everything again.
+    void awaitClone(RedisCloneProgress progress, LongSupplier monotonicNanos, Completion completion)
             throws IOException, InterruptedException {
         long now = 0;
         while (true) {
@@ -101,7 +133,7 @@ final class RedisFiles {
                     case SAVE -> redis.call("BGSAVE");
                     case REWRITE_AOF -> redis.call("BGREWRITEAOF");
                     case WRITE_ID -> {
-                        DurableFile.write(idFile, idLine);
+                        completion.run();
                         return;
                     }
                 }

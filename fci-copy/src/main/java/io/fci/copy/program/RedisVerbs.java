@@ -5,6 +5,8 @@ import io.fci.copy.driver.DurableFile;
 import io.fci.core.command.Command.Report;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.FinalPosition;
+import io.fci.core.state.FormerData;
+import io.fci.core.state.Names;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,19 +14,35 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Controls Redis over a Unix socket of its own. Redis cannot make writes wait, so it is always asynchronous.
 final class RedisVerbs implements DriverVerbs {
     /// Redis has no replica without a master, so a sealed copy has one that refuses every connection.
     private static final List<String> NOBODY = List.of("127.0.0.1", "1");
+    private static final Pattern REPLICA = Pattern
+            .compile("ip=([^,]+),port=[0-9]+,state=online,offset=([0-9]{1,18}),.*");
+    private static final long SETTINGS_MILLIS = 2_000;
+    private static final long MAX_SCRIPT_MILLIS = 300_000;
 
     private final Path socket = Files.createTempDirectory("fci-redis").resolve("socket");
     private final RedisClient redis = new RedisClient(socket);
     private final Instant started = Files.getLastModifiedTime(socket.getParent()).toInstant();
     private final String node;
     private final LongSupplier monotonicNanos;
-    private volatile String owner = "";
+    private volatile String group = "";
+    private volatile Optional<RedisPositions> positions = Optional.empty();
+    private volatile Optional<Path> temporaryDump = Optional.empty();
+    private volatile boolean hasData;
+    private volatile boolean hasFollowed;
+    private Optional<RedisSettings> settings = Optional.empty();
+    private long settingsAt;
+    private OptionalLong busySince = OptionalLong.empty();
     private volatile Optional<Path> directory = Optional.empty();
     private volatile Optional<RedisCloneProgress> clone = Optional.empty();
 
@@ -33,30 +51,88 @@ final class RedisVerbs implements DriverVerbs {
         this.node = node;
     }
 
-    /// Without the lazy flush, a large server is silent for so long before a full synchronisation that it is killed.
     @Override
     public List<String> serverArguments() {
-        return List.of("--daemonize", "no", "--supervised", "no", "--unixsocket", socket.toString(),
-                "--replica-read-only", "yes", "--replica-lazy-flush", "yes",
-                "--replicaof", NOBODY.getFirst(), NOBODY.getLast());
+        return Stream.concat(
+                RedisSettings.FIXED.stream().flatMap(each -> Stream.of("--" + each.getFirst(), each.getLast())),
+                Stream.of("--unixsocket", socket.toString(), "--replicaof", NOBODY.getFirst(), NOBODY.getLast()))
+                .toList();
     }
 
     @Override
     public void open(CopyGoal goal) {
-        owner = CopyObservation.ownerOf(goal) + " " + node + " ";
+        group = CopyObservation.ownerOf(goal);
+    }
+
+    private String owner() {
+        return group + " " + node + " ";
+    }
+
+    private long millis() {
+        return monotonicNanos.getAsLong() / 1_000_000;
     }
 
     @Override
-    public Report status() throws IOException {
-        var info = redis.info();
+    public synchronized Report status() throws IOException {
+        var info = info();
         if ("1".equals(info.get("loading")) && !"1".equals(info.get("master_sync_in_progress"))) {
             throw new IOException("Redis is loading its data");
         }
-        boolean primary = "master".equals(info.get("role"));
         var line = DurableFile.read(idFile()).strip();
-        return new Report(primary, line.startsWith(owner) ? line.substring(owner.length()) : "",
-                Long.parseLong(info.getOrDefault(primary ? "master_repl_offset" : "slave_repl_offset", "0")),
-                "up".equals(info.get("master_link_status")), Map.of());
+        var dataId = line.startsWith(owner()) ? line.substring(owner().length()) : "";
+        hasData = !dataId.isEmpty();
+        var current = settings(info);
+        var place = directory.orElseThrow();
+        temporaryDump = Optional.of(place.resolve("temp-" + info.get("process_id") + ".rdb"));
+        if (positions.isEmpty()) {
+            positions = Optional.of(new RedisPositions(place, group, !dataId.isEmpty() && current.isPersistent()));
+        }
+        var position = positions.get().observe(info, current, !dataId.isEmpty(), millis());
+        var former = dataId.isEmpty() && current.isPersistent()
+                ? former(line, place, info)
+                : Optional.<FormerData>empty();
+        return new Report(RedisPositions.isPrimary(info), dataId, OptionalLong.of(position.term()), position.offset(),
+                "up".equals(info.get("master_link_status")), followers(info), current.facts(info, former));
+    }
+
+    /// A script blocks every client, but a kill would lose more than it gains, unless the script never ends.
+    private Map<String, String> info() throws IOException {
+        try {
+            var info = redis.info();
+            busySince = OptionalLong.empty();
+            return info;
+        } catch (RedisClient.Refused e) {
+            busySince = e.code.equals("BUSY") ? OptionalLong.of(busySince.orElse(millis())) : OptionalLong.empty();
+            if (millis() - busySince.orElse(millis()) > MAX_SCRIPT_MILLIS) {
+                throw new IOException("Redis has been running one script for five minutes", e);
+            }
+            throw e;
+        }
+    }
+
+    private RedisSettings settings(Map<String, String> info) throws IOException {
+        if (settings.isEmpty() || millis() - settingsAt >= SETTINGS_MILLIS) {
+            settings = Optional.of(RedisSettings.of(redis, settings.isPresent()
+                    ? settings.get().overridden()
+                    : RedisSettings.overriddenIn(info.getOrDefault("config_file", ""))));
+            settingsAt = millis();
+        }
+        return settings.get();
+    }
+
+    private static Map<String, Long> followers(Map<String, String> info) {
+        return info.values().stream().map(REPLICA::matcher).filter(Matcher::matches)
+                .collect(Collectors.toMap(each -> each.group(1), each -> Long.parseLong(each.group(2)), Math::max));
+    }
+
+    /// @param line of the ID file, which is not this copy's
+    private static Optional<FormerData> former(String line, Path place, Map<String, String> info) throws IOException {
+        var words = line.split(" ", -1);
+        if (words.length != 3 || words[0].equals("rebuilding") || !RedisFiles.hasKeys(info)) {
+            return Optional.empty();
+        }
+        var file = RedisPositionFile.parse(DurableFile.read(place.resolve(RedisPositionFile.NAME)), words[0]);
+        return Optional.of(new FormerData(Names.abbreviate(words[0]), file.loaded(info), List.of()));
     }
 
     private Path idFile() throws IOException {
@@ -76,7 +152,7 @@ final class RedisVerbs implements DriverVerbs {
     }
 
     private String newIdLine() {
-        return owner + CopyObservation.randomId() + "\n";
+        return owner() + CopyObservation.randomId() + "\n";
     }
 
     @Override
@@ -85,16 +161,30 @@ final class RedisVerbs implements DriverVerbs {
             redis.call("REPLICAOF", NOBODY.getFirst(), NOBODY.getLast());
             return true;
         }
-        new RedisFiles(redis).deleteTemporaryFiles(started);
-        if (RedisClient.PASSWORD.isPresent() && redis.setting("masterauth").isEmpty()) {
-            redis.call("CONFIG", "SET", "masterauth", RedisClient.PASSWORD.get());
+        var port = RedisSettings.replicationPort(redis);
+        var files = new RedisFiles(redis);
+        files.deleteTemporaryFiles(started);
+        var report = status();
+        var info = redis.info();
+        if (!hasFollowed && !report.dataId().isEmpty() && report.term().equals(OptionalLong.of(0))
+                && RedisFiles.hasKeys(info)
+                && !report.facts().persistence().equals(Optional.of(FinalPosition.Persistence.NONE))) {
+            files.keepLoadedFiles();
         }
-        redis.call("REPLICAOF", primary.get().host().replace("[", "").replace("]", ""), redis.setting("port"));
+        hasFollowed = true;
+        positions.orElseThrow().expect(info.getOrDefault("master_replid", ""), primary.get().term(),
+                primary.get().fork().offset());
+        if (redis.password().isPresent() && redis.setting("masterauth").isEmpty()) {
+            redis.call("CONFIG", "SET", "masterauth", redis.password().orElseThrow());
+        }
+        redis.call("REPLICAOF", primary.get().host().replace("[", "").replace("]", ""), port);
         return true;
     }
 
     @Override
     public void rebuild(CopyGoal.Follow primary) throws IOException, InterruptedException {
+        // Nothing is given up for a clone that cannot connect.
+        RedisSettings.replicationPort(redis);
         var progress = new RedisCloneProgress(
                 redis.setting("appendonly").equals("no") && !redis.setting("repl-diskless-load").equals("disabled"),
                 !redis.setting("save").isEmpty());
@@ -102,16 +192,21 @@ final class RedisVerbs implements DriverVerbs {
         var files = new RedisFiles(redis);
         var idFile = idFile();
         // This line replaces the ID, and tells a repeat that the data is only the remains of a rebuild.
-        var unfinished = "rebuilding " + owner.strip() + "\n";
+        var unfinished = "rebuilding " + owner().strip() + "\n";
         if (status().dataId().isEmpty() && !DurableFile.read(idFile).equals(unfinished)) {
             files.setDataAside();
         }
         DurableFile.write(idFile, unfinished);
         // A new history makes it ask for all the data. No address leads here meanwhile.
-        redis.pipeline(RedisClient.TIMEOUT,
+        positions.orElseThrow().expectNothing();
+        redis.pipeline(
                 List.of(List.of("REPLICAOF", "NO", "ONE"), List.of("REPLICAOF", NOBODY.getFirst(), NOBODY.getLast())));
         follow(Optional.of(primary));
-        files.awaitClone(progress, monotonicNanos, idFile, newIdLine());
+        files.awaitClone(progress, monotonicNanos, () -> {
+            status();
+            positions.orElseThrow().store();
+            DurableFile.write(idFile, newIdLine());
+        });
     }
 
     @Override
@@ -121,6 +216,9 @@ final class RedisVerbs implements DriverVerbs {
 
     @Override
     public void promote(long term) throws IOException {
+        // This records the ID of the last primary, if the server has only just adopted it.
+        status();
+        positions.orElseThrow().expect(redis.info().getOrDefault("master_replid", ""), term, 0);
         redis.call("REPLICAOF", "NO", "ONE");
     }
 
@@ -132,11 +230,19 @@ final class RedisVerbs implements DriverVerbs {
     }
 
     @Override
-    public FinalPosition.Persistence persistence() throws IOException {
-        if (redis.setting("appendonly").equals("yes")) {
-            return FinalPosition.Persistence.ALWAYS;
+    public long savedBytes() {
+        return temporaryDump.map(file -> file.toFile().length()).orElse(0L);
+    }
+
+    @Override
+    public void stopped() throws InterruptedException {
+        try {
+            if (positions.isPresent() && hasData) {
+                positions.get().store();
+            }
+        } catch (IOException e) {
+            System.err.println("fci-copy: cannot record the position: " + e);
         }
-        return redis.setting("save").isEmpty() ? FinalPosition.Persistence.NONE : FinalPosition.Persistence.AT_STOP;
     }
 
     @Override

@@ -32,9 +32,7 @@ final class RedisWritePause implements AutoCloseable {
         var pause = new RedisWritePause(redis);
         var info = redis.info();
         if ("master".equals(info.get("role"))) {
-            // WAIT covers what the same connection has written. Both commands would block during the pause.
-            redis.pipeline(RedisClient.TIMEOUT, List.of(List.of("PUBLISH", "fci", ""),
-                    List.of("WAIT", info.getOrDefault("connected_slaves", "0"), ALL_REPLICAS_MILLIS)));
+            pause.awaitAllReplicas(info.getOrDefault("connected_slaves", "0"));
             pause.begin();
             long began = monotonicNanos.getAsLong();
             while (pause.paused && areAllBehind(redis.info())
@@ -43,6 +41,15 @@ final class RedisWritePause implements AutoCloseable {
             }
         }
         return pause;
+    }
+
+    /// WAIT covers what the same connection has written. Both commands would block during the pause.
+    private void awaitAllReplicas(String count) throws IOException {
+        try {
+            redis.pipeline(List.of(List.of("PUBLISH", "fci", ""), List.of("WAIT", count, ALL_REPLICAS_MILLIS)));
+        } catch (RedisClient.Refused e) {
+            System.err.println("fci-copy: the demotion does not wait for all replicas: " + e.getMessage());
+        }
     }
 
     private void begin() {

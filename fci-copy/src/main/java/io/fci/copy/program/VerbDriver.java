@@ -5,14 +5,18 @@ import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.ServerProcess;
+import io.fci.copy.driver.ServerRefusal;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.FinalPosition;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
@@ -21,6 +25,11 @@ import java.util.stream.Stream;
 /// Brings a server to its goal with [DriverVerbs], one at a time.
 public final class VerbDriver implements CopyDriver {
     private static final long RETRY_MILLIS = 1_000;
+    /// A new primary may refuse writes until its first standby has connected.
+    private static final long FAULT_MILLIS = 3_000;
+    /// A save is watched in ticks, so that a suspension of the whole copy is no stall.
+    private static final long SAVE_TICK_MILLIS = 500;
+    private static final int STALLED_SAVE_TICKS = 60;
 
     private final DriverVerbs verbs;
     private final CopyObservation seen;
@@ -37,6 +46,9 @@ public final class VerbDriver implements CopyDriver {
     private boolean acknowledged;
     /// Of the last primary that this process has been, or has received from.
     private long term;
+    private boolean streamed;
+    private volatile boolean terminating;
+    private long faultlessAt;
     private long retryAt;
     private String problem = "";
 
@@ -50,7 +62,7 @@ public final class VerbDriver implements CopyDriver {
         this.seen = seen;
         this.wake = wake;
         this.server = new ServerProcess("its server",
-                Stream.concat(command.stream(), verbs.serverArguments().stream()).toList(), wake);
+                Stream.concat(command.stream(), verbs.serverArguments().stream()).toList(), Map.of(), wake);
     }
 
     /// @param arguments the length of the driver's command, that command, and the server's
@@ -64,6 +76,9 @@ public final class VerbDriver implements CopyDriver {
 
     @Override
     public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
+        if (terminating && running.filter(each -> !each.job().isDone()).isPresent()) {
+            return IDLE_MILLIS;
+        }
         server.requireAlive();
         verbs.open(goal);
         if (!promoted && seen.run.equals(goal.retiredRun())) {
@@ -72,12 +87,11 @@ public final class VerbDriver implements CopyDriver {
         var lead = seen.lead(goal);
         var task = goal.task() instanceof CopyGoal.Lead && lead.isEmpty() ? new CopyGoal.Seal() : goal.task();
         collect(task, now);
-        var report = status();
-        if (report.isEmpty()) {
-            return IDLE_MILLIS;
+        var report = status(now);
+        if (report.isPresent()) {
+            observe(report.get(), task);
         }
-        observe(report.get(), task);
-        if (running.isEmpty() && now >= retryAt) {
+        if (running.isEmpty() && now >= retryAt && (report.isPresent() || (promoted && lead.isEmpty()))) {
             next(goal, task)
                     .ifPresent(work -> running = Optional.of(new Running(task, new BackgroundJob<>(work, wake))));
         }
@@ -85,12 +99,22 @@ public final class VerbDriver implements CopyDriver {
     }
 
     /// A server that is starting or being rebuilt need not answer.
-    private Optional<DriverVerbs.Report> status() throws IOException, InterruptedException {
+    private Optional<DriverVerbs.Report> status(long now) throws IOException, InterruptedException {
         try {
             var report = verbs.status();
             answered = true;
             seen.volume = verbs.directory();
+            seen.persistence = report.facts().persistence();
+            seen.remarks = report.facts().remarks();
+            seen.former = report.facts().former();
+            noteFaults(report.facts().faults(), now);
             return Optional.of(report);
+        } catch (ServerRefusal e) {
+            noteFaults(Set.of(CopyFacts.Fault.REFUSES_FCI), now);
+            seen.note = e.getMessage();
+            // Old positions must not get a standby dropped.
+            seen.commitsWait = false;
+            return Optional.empty();
         } catch (IOException e) {
             if (answered && !isRebuilding()) {
                 throw e;
@@ -98,6 +122,12 @@ public final class VerbDriver implements CopyDriver {
             seen.note = "it does not answer yet: " + e.getMessage();
             return Optional.empty();
         }
+    }
+
+    private void noteFaults(Set<CopyFacts.Fault> faults, long now) {
+        faultlessAt = faults.isEmpty() ? now : faultlessAt;
+        seen.faults.clear();
+        seen.faults.addAll(now - faultlessAt >= FAULT_MILLIS ? faults : Set.of());
     }
 
     private boolean isRebuilding() {
@@ -138,12 +168,18 @@ public final class VerbDriver implements CopyDriver {
         boolean rebuilding = isRebuilding();
         if (achieved.orElse(null) instanceof CopyGoal.Follow primary && report.connected()) {
             term = primary.term();
+            streamed = true;
         }
         // A restarted copy is behind from its first report on, and not only once it has tried to connect.
         boolean detached = achieved.orElse(null) instanceof CopyGoal.Follow && !report.connected()
-                || task instanceof CopyGoal.Follow && term == 0 && !report.dataId().isEmpty();
+                || task instanceof CopyGoal.Follow && !streamed && !report.dataId().isEmpty();
+        var position = new CopyPosition(report.term().orElse(term), report.offset());
+        if (!promoted && !seen.dataId.isEmpty() && position.compareTo(seen.position) < 0) {
+            // It has given up data for a full synchronisation, so the log must no longer count on this run.
+            seen.run = CopyObservation.randomId();
+        }
         seen.dataId = rebuilding ? "" : report.dataId();
-        seen.position = new CopyPosition(term, report.offset());
+        seen.position = position;
         seen.enter(rebuilding
                 ? CopyReport.Phase.CLONING
                 : promoted
@@ -155,7 +191,7 @@ public final class VerbDriver implements CopyDriver {
                 ? "it does not stream from the primary; if this lasts, see the server's log"
                 : verbs.rebuildProblem().filter(_ -> rebuilding).orElse(problem);
         if (running.isEmpty() && achieved.orElse(null) instanceof CopyGoal.Seal && !seen.dataId.isEmpty()) {
-            seen.offer = Optional.of(new CopyReport.Offer(seen.position, term));
+            seen.offer = Optional.of(new CopyReport.Offer(seen.position, Math.max(term, position.term())));
         }
         if (achieved.orElse(null) instanceof CopyGoal.Lead lead) {
             observePrimary(lead, report);
@@ -169,7 +205,7 @@ public final class VerbDriver implements CopyDriver {
         long least = lead.set().dataIds().stream().mapToLong(id -> report.followers().getOrDefault(id, -1L)).min()
                 .orElse(Long.MAX_VALUE);
         acknowledged |= least >= fork.orElseThrow().offset();
-        seen.commitsWait = least < report.offset();
+        seen.commitsWait = !lead.set().asynchronous() && least < report.offset();
         seen.primary = Optional.of(new CopyStatus.Primary(lead.epoch(), fork.orElseThrow(), lead.set().version(),
                 acknowledged, false, true, followers));
     }
@@ -197,11 +233,8 @@ public final class VerbDriver implements CopyDriver {
         boolean needsEnd = asynchronous;
         achieved = Optional.empty();
         return Optional.of(() -> {
-            verbs.demote();
-            var end = needsEnd
-                    ? Optional.of(
-                            new FinalPosition(new CopyPosition(ending, verbs.status().offset()), verbs.persistence()))
-                    : Optional.<FinalPosition>empty();
+            demoteOrStop();
+            var end = needsEnd ? Optional.of(finalPosition(ending, verbs.status())) : Optional.<FinalPosition>empty();
             return () -> {
                 promoted = false;
                 acknowledged = false;
@@ -212,11 +245,28 @@ public final class VerbDriver implements CopyDriver {
         });
     }
 
+    /// A kill would lose what the server has not saved.
+    private void demoteOrStop() throws IOException, InterruptedException {
+        try {
+            verbs.demote();
+        } catch (ServerRefusal e) {
+            System.err.println("fci-copy: stopping a primary that refuses its demotion: " + e.getMessage());
+            terminate();
+            throw e;
+        }
+    }
+
+    private static FinalPosition finalPosition(long term, DriverVerbs.Report report) {
+        return new FinalPosition(new CopyPosition(term, report.offset()), report.facts().persistence().orElseThrow());
+    }
+
     /// The set comes first, so that no commit of the new primary returns without it.
     private Optional<Callable<Runnable>> lead(CopyGoal.Lead lead) {
         boolean promotes = !promoted;
         promoted = true;
+        streamed = true;
         term = lead.term();
+        var persistence = seen.persistence.orElseThrow();
         asynchronous = lead.set().asynchronous();
         achieved = achieved.filter(CopyGoal.Lead.class::isInstance);
         return Optional.of(() -> {
@@ -227,7 +277,7 @@ public final class VerbDriver implements CopyDriver {
                 verbs.promote(lead.term());
             }
             var end = lead.set().asynchronous()
-                    ? Optional.of(FinalPosition.unknown(lead.term(), verbs.persistence()))
+                    ? Optional.of(FinalPosition.unknown(lead.term(), persistence))
                     : Optional.<FinalPosition>empty();
             return () -> {
                 achieved = Optional.of(lead);
@@ -261,7 +311,31 @@ public final class VerbDriver implements CopyDriver {
         if (running.isPresent()) {
             running.get().job().cancel();
         }
+        if (answered && !seen.faults.contains(CopyFacts.Fault.REFUSES_FCI)) {
+            try {
+                // The driver may record this position with the saved data.
+                verbs.status();
+            } catch (IOException e) {
+                System.err.println("fci-copy: the last position is unknown: " + e.getMessage());
+            }
+        }
+        terminate();
+    }
+
+    /// The daemon kills the server when its time is over, unless its save makes progress.
+    private void terminate() throws InterruptedException {
+        terminating = true;
         server.handle().destroy();
-        server.awaitExit();
+        long saved = verbs.savedBytes();
+        for (int idleTicks = STALLED_SAVE_TICKS; !server.awaitExit(SAVE_TICK_MILLIS); idleTicks++) {
+            long bytes = verbs.savedBytes();
+            idleTicks = bytes > saved ? 0 : idleTicks;
+            saved = bytes;
+            seen.saving = idleTicks < STALLED_SAVE_TICKS;
+        }
+        if (server.awaitExit() == 0) {
+            verbs.stopped();
+        }
+        seen.saving = false;
     }
 }

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.FinalPosition;
+import io.fci.core.state.FormerData;
 import io.fci.core.state.Replication;
 import java.io.EOFException;
 import java.io.IOException;
@@ -13,7 +15,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Encodes goals, statuses and layouts as lines.
 public final class CopyWire {
@@ -60,7 +65,8 @@ public final class CopyWire {
     public static String encode(CopyGoal goal) {
         var out = new WireFields().put("secret", goal.secret().value()).putAll("peer", goal.peers())
                 .put("adopt", goal.adopt())
-                .put("retired", goal.retiredRun()).put("discard", goal.discard());
+                .put("retired", goal.retiredRun()).put("discard", goal.discard())
+                .putIfSet("protects_unlogged", goal.protectsUnlogged()).putIfSet("needed", goal.needed());
         return (switch (goal.task()) {
             case CopyGoal.Seal() -> out.put("task", "seal");
             case CopyGoal.Follow task -> out.put("task", "follow").put("host", task.host()).put("port", task.port())
@@ -75,7 +81,8 @@ public final class CopyWire {
 
     public static CopyGoal goal(String line) throws IOException {
         return decode(line, in -> new CopyGoal(task(in), new Replication.Secret(in.text("secret")), in.all("peer"),
-                in.flag("adopt"), in.text("retired"), in.text("discard")));
+                in.flag("adopt"), in.text("retired"), in.text("discard"), in.flag("protects_unlogged"),
+                in.flag("needed")));
     }
 
     private static CopyGoal.Task task(WireFields in) {
@@ -98,12 +105,11 @@ public final class CopyWire {
                 .putPosition("position", status.position()).put("trouble", status.trouble()).put("port", details.port())
                 .put("backlog", details.backlogBytes()).put("waiting", details.commitsWait())
                 .put("configuration", details.configuration()).put("note", details.note());
-        if (details.catchingUp()) {
-            out.put("catching_up", true);
-        }
+        out.putIfSet("catching_up", details.catchingUp()).putIfSet("saving", status.saving());
         if (details.volume() != CopyReport.Volume.WORKS) {
             out.put("volume", details.volume().name());
         }
+        encode(details.facts(), out);
         details.end().ifPresent(
                 end -> out.putPosition("end", end.position()).put("persistence", end.persistence().name()));
         status.offer()
@@ -111,7 +117,7 @@ public final class CopyWire {
         status.primary().ifPresent(primary -> {
             out.put("epoch", primary.epoch()).putPosition("fork", primary.fork()).put("version", primary.version())
                     .put("acknowledged", primary.acknowledged()).put("tampered", primary.tampered())
-                    .put("prepared", primary.prepared());
+                    .put("prepared", primary.prepared()).putIfSet("waits_for_replay", primary.waitsForReplay());
             primary.followers().forEach((id, follower) -> out.put("follower", id).put("flushed", follower.flushed())
                     .put("applied", follower.applied()));
         });
@@ -130,8 +136,36 @@ public final class CopyWire {
                                 in.text("configuration"), in.text("note"), in.flag("catching_up"), end(in),
                                 in.has("volume")
                                         ? CopyReport.Volume.valueOf(in.text("volume"))
-                                        : CopyReport.Volume.WORKS),
-                        in.has("epoch") ? Optional.of(primary(in)) : Optional.empty()));
+                                        : CopyReport.Volume.WORKS,
+                                facts(in)),
+                        in.has("epoch") ? Optional.of(primary(in)) : Optional.empty(), in.flag("saving")));
+    }
+
+    private static void encode(CopyFacts facts, WireFields out) {
+        facts.persistence().ifPresent(persistence -> out.put("stores", persistence.name()));
+        facts.faults().forEach(fault -> out.put("fault", fault.name()));
+        if (!facts.remarks().isEmpty()) {
+            out.put("remarks", facts.remarks());
+        }
+        facts.former().ifPresent(data -> encode(data, out));
+    }
+
+    private static CopyFacts facts(WireFields in) {
+        return new CopyFacts(in.all("stores").stream().findFirst().map(FinalPosition.Persistence::valueOf),
+                Stream.of(CopyFacts.Fault.values()).filter(fault -> in.all("fault").contains(fault.name()))
+                        .collect(Collectors.toCollection(TreeSet::new)),
+                in.text("remarks"), former(in));
+    }
+
+    private static void encode(FormerData data, WireFields out) {
+        out.put("lineage", data.lineage()).putPosition("former", data.end());
+        data.forks().forEach(fork -> out.putPosition("former_fork", fork));
+    }
+
+    private static Optional<FormerData> former(WireFields in) {
+        return in.has("lineage")
+                ? Optional.of(new FormerData(in.text("lineage"), in.position("former"), in.positions("former_fork")))
+                : Optional.empty();
     }
 
     private static Optional<FinalPosition> end(WireFields in) {
@@ -149,11 +183,13 @@ public final class CopyWire {
         }
         return new CopyStatus.Primary(in.number("epoch"), in.position("fork"), in.number("version"),
                 in.flag("acknowledged"),
-                in.flag("tampered"), in.flag("prepared"), followers);
+                in.flag("tampered"), in.flag("prepared"), followers, in.flag("waits_for_replay"));
     }
 
     public static String encode(LayoutFacts facts) {
-        var out = new WireFields().put("data", facts.dataBytes()).put("free", facts.freeBytes());
+        var out = new WireFields().put("data", facts.dataBytes()).put("free", facts.freeBytes())
+                .put("unlogged", facts.unloggedTables());
+        facts.former().ifPresent(data -> encode(data, out));
         facts.settings().forEach((name, value) -> out.put("setting", name).put("value", value));
         return out.toString();
     }
@@ -164,7 +200,8 @@ public final class CopyWire {
             for (int i = 0; i < in.all("setting").size(); i++) {
                 settings.put(in.all("setting").get(i), in.all("value").get(i));
             }
-            return new LayoutFacts(settings, in.number("data"), in.number("free"));
+            return new LayoutFacts(settings, in.number("data"), in.number("free"), (int) in.number("unlogged"),
+                    former(in));
         });
     }
 }

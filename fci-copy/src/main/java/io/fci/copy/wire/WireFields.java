@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.stream.IntStream;
 
 /// One line of `key=value` words, with URL-encoded values. A key may repeat.
 final class WireFields {
@@ -32,6 +33,10 @@ final class WireFields {
     WireFields put(String key, Object value) {
         values.computeIfAbsent(key, _ -> new ArrayList<>()).add(value.toString());
         return this;
+    }
+
+    WireFields putIfSet(String key, boolean flag) {
+        return flag ? put(key, true) : this;
     }
 
     WireFields putAll(String key, List<String> list) {
@@ -65,6 +70,11 @@ final class WireFields {
 
     CopyPosition position(String key) {
         return new CopyPosition(number(key + "_term"), number(key));
+    }
+
+    List<CopyPosition> positions(String key) {
+        return IntStream.range(0, all(key).size()).mapToObj(i -> new CopyPosition(
+                Long.parseLong(all(key + "_term").get(i)), Long.parseLong(all(key).get(i)))).toList();
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.fci.copy.testing.Installation;
 import io.fci.copy.testing.TestCopy;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -68,6 +69,11 @@ final class PgGroup extends CopyGroup {
     protected List<String> arguments(TestCopy copy) {
         var layout = layout(copy);
         return words("postgresql", layout.data(), layout.bin(), layout.config(), layout.walLimitBytes());
+    }
+
+    /// Adds lines to the user's configuration.
+    static void set(TestCopy copy, String... lines) throws IOException {
+        Files.write(layout(copy).config(), List.of(lines), StandardOpenOption.APPEND);
     }
 
     /// Puts a database that FCI has never seen into the data directory.
@@ -148,6 +154,10 @@ final class PgGroup extends CopyGroup {
         primary().settle();
         assertThat(commit.isDone()).as("the commit has returned").isFalse();
         return commit;
+    }
+
+    List<String> acknowledgedRows() {
+        return List.copyOf(acknowledged);
     }
 
     List<String> rows(TestCopy copy) throws IOException {

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Crashes a copy at each durable step of an adoption and a rebuild, and repeats the action.
 @ServerTest
 class RedisCrashTest {
-    /// Redis never reads its temporary files after a start.
-    private static final String TRANSIENT = "(.*/)?temp-.*";
+    /// Redis never reads its temporary files after a start. A thread of its own records the position.
+    private static final String TRANSIENT = "(.*/)?temp-.*|fci\\.position.*";
 
     @RegisterExtension
     private final RedisGroup group = new RedisGroup();

@@ -156,9 +156,11 @@ class RedisDriverTest {
         group.attach(n2.start());
         n2.crash();
         group.attach(n2.start());
-        assertThat(n2.statuses()).filteredOn(status -> status.phase() == STANDBY).isNotEmpty().allSatisfy(
-                status -> assertThat(status.details().note().isEmpty()).isEqualTo(status.position().term() > 0)
-                        .isNotEqualTo(status.details().catchingUp()));
+        n2.await("streams", status -> !status.details().catchingUp());
+        var standby = n2.statuses().stream().filter(status -> status.phase() == STANDBY).toList();
+        assertThat(standby.getFirst().details().catchingUp()).isTrue();
+        assertThat(standby).allSatisfy(
+                status -> assertThat(status.details().note().isEmpty()).isNotEqualTo(status.details().catchingUp()));
     }
 
     @Test
@@ -183,7 +185,7 @@ class RedisDriverTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SNAPSHOTS, AT_STOP", "APPEND_ONLY, ALWAYS", "NONE, NONE"})
+    @CsvSource({"SNAPSHOTS, AT_STOP", "APPEND_ONLY, AT_STOP", "NONE, NONE"})
     void aFormerPrimarySaysWhetherItKeepsItsDataThroughAStop(RedisGroup.Persistence setting, Persistence expected)
             throws Exception {
         group.use(setting, n1);

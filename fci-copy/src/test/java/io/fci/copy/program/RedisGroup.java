@@ -56,7 +56,11 @@ final class RedisGroup extends CopyGroup {
     }
 
     void use(Persistence persistence, TestCopy copy) throws IOException {
-        Files.writeString(config(copy), persistence.setting + "\n", StandardOpenOption.APPEND);
+        set(copy, persistence.setting);
+    }
+
+    void set(TestCopy copy, String... lines) throws IOException {
+        Files.write(config(copy), List.of(lines), StandardOpenOption.APPEND);
     }
 
     /// Leaves data that FCI has never seen on a stopped copy's disk.
@@ -117,6 +121,7 @@ final class RedisGroup extends CopyGroup {
     }
 
     private ToolRun attempt(TestCopy copy, String... command) throws IOException, InterruptedException {
-        return Installation.attempt("redis-cli", "-h", copy.address, "-p", port(), List.of(command));
+        return Installation.attempt("env", "REDISCLI_AUTH=" + TestCopy.PASSWORD, "redis-cli", "-h", copy.address, "-p",
+                port(), List.of(command));
     }
 }

@@ -15,7 +15,7 @@ public final class Await {
     private Await() {}
 
     /// Runs an action that the harness itself slows down.
-    static void withLimit(Duration limit, Executable action) throws Throwable {
+    public static void withLimit(Duration limit, Executable action) throws Throwable {
         ScopedValue.where(EXTENDED_LIMIT, limit).call(() -> {
             action.execute();
             return null;

@@ -35,6 +35,19 @@ public final class MountNamespace implements AutoCloseable {
         run(enter, "mount", "--no-mtab", "--bind", source, point);
     }
 
+    public void tmpfs(Path point, String size) throws IOException, InterruptedException {
+        run(Installation.asUser(), "mkdir", "-p", point);
+        run(enter, "mount", "--no-mtab", "-t", "tmpfs", "-o", "size=" + size, "tmpfs", point);
+        if (Installation.IS_ROOT) {
+            run(enter, "chown", Installation.USER, point);
+        }
+    }
+
+    /// Takes every free block of a [#tmpfs].
+    public void fill(Path point) throws IOException, InterruptedException {
+        run(enter, "sh", "-c", "! cat /dev/zero > \"$0/filler\"", point);
+    }
+
     public void unmount(Path point) throws IOException, InterruptedException {
         run(enter, "umount", "--no-mtab", point);
     }

@@ -28,6 +28,10 @@ import java.util.function.Predicate;
 /// One node of a [CopyGroup]: its disk, its loopback address, and the `fci-copy` process that runs there.
 public final class TestCopy {
     public static final Replication.Secret SECRET = new Replication.Secret("0123456789abcdef");
+    /// In `REDISCLI_AUTH` of every copy. A server without a password ignores it.
+    public static final String PASSWORD = "plum-tree-42";
+    /// Connections to any loopback address come from the first.
+    private static final List<String> PEERS = List.of("127.0.0.1", "127.0.0.11", "127.0.0.12", "127.0.0.13");
     private static final int REPORTED_LINES = 60;
     /// The first may have begun before the call.
     private static final int SETTLING_STEPS = 4;
@@ -41,6 +45,8 @@ public final class TestCopy {
     private final Installation installation = Installation.get();
     private final int port;
     private final Function<TestCopy, List<String>> arguments;
+    /// Whether its goals say that the group cannot do without it.
+    public boolean needed;
     private List<String> prefix = List.of();
     private Optional<Process> process = Optional.empty();
     private Optional<FakeDaemon> daemon = Optional.empty();
@@ -88,7 +94,7 @@ public final class TestCopy {
 
     private List<String> command(Class<?> main) {
         return words(prefix, Installation.asUser(), "env", "--ignore-environment", "--chdir", directory,
-                "PATH=" + System.getenv("PATH"), "LC_ALL=C.UTF-8", "FCI_NODE=" + name,
+                "PATH=" + System.getenv("PATH"), "LC_ALL=C.UTF-8", "FCI_NODE=" + name, "REDISCLI_AUTH=" + PASSWORD,
                 CopyWire.SOCKET_VARIABLE + "=" + directory.resolve("daemon"), "LD_PRELOAD=" + installation.library,
                 "TEST_ADDRESS=" + address, "TEST_PORT=" + port, "TEST_MONITOR=" + directory.resolve("monitor"),
                 installation.java(main));
@@ -188,8 +194,7 @@ public final class TestCopy {
     }
 
     private void send(CopyGoal.Task task, boolean adopt, String retiredRun, String discard) throws IOException {
-        // Connections to any loopback address come from this one.
-        daemon.orElseThrow().send(new CopyGoal(task, SECRET, List.of("127.0.0.1"), adopt, retiredRun, discard));
+        daemon.orElseThrow().send(new CopyGoal(task, SECRET, PEERS, adopt, retiredRun, discard, true, needed));
     }
 
     /// Returns when it offers its position, or has found that it has no data.

@@ -36,6 +36,15 @@ class CopyWireTest {
     }
 
     @Test
+    void theFactsOfACopyAreRead() throws IOException {
+        var line = PRIMARY
+                .replace("&epoch", "&saving=true&stores=NONE&fault=ARCHIVE_GAP&remarks=r&lineage=l&former_term=3"
+                        + "&former=9&former_fork_term=2&former_fork=4&epoch")
+                .replace('&', ' ');
+        assertThat(CopyWire.encode(CopyWire.status(line + " fault=OF_A_LATER_RELEASE"))).isEqualTo(line);
+    }
+
+    @Test
     void aDamagedLineIsReadOrRefusedButNeverCrashesItsReader() {
         var line = PRIMARY.replace('&', ' ');
         for (int at = 0; at < line.length(); at++) {

@@ -1,8 +1,10 @@
 package io.fci.core.command;
 
 import io.fci.core.state.Access;
+import io.fci.core.state.Adoption;
 import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Conditions;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Drain;
@@ -76,22 +78,29 @@ public sealed interface Command {
 
     /// @param lacks what nodes said beforehand that they lack of it
     record CreateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, Group.Desired desired,
-            SortedMap<NodeName, List<Lack>> lacks) implements Command {
+            SortedMap<NodeName, List<Lack>> lacks, Adoption adoption) implements Command {
         public CreateGroup {
             labels = Sorted.copyOf(labels);
             lacks = Sorted.copyOf(lacks);
         }
 
         public CreateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, Group.Desired desired) {
-            this(group, spec, labels, desired, Sorted.empty());
+            this(group, spec, labels, desired, Sorted.empty(), Adoption.LOSSLESS);
         }
 
         public CreateGroup withLacks(SortedMap<NodeName, List<Lack>> found) {
-            return new CreateGroup(group, spec, labels, desired, found);
+            return new CreateGroup(group, spec, labels, desired, found, adoption);
+        }
+
+        public CreateGroup with(Adoption accepted) {
+            return new CreateGroup(group, spec, labels, desired, lacks, accepted);
         }
 
         @Override
         public Optional<Feature> needs() {
+            if (!adoption.equals(Adoption.LOSSLESS)) {
+                return Optional.of(Feature.CHECKED_ADOPTIONS);
+            }
             return spec.needs().or(() -> lacks.isEmpty() ? Optional.empty() : Optional.of(Feature.LACKS));
         }
     }
@@ -573,6 +582,9 @@ public sealed interface Command {
             Replication.Secret secret) implements OfCopies {
         @Override
         public Optional<Feature> needs() {
+            if (!report.details().facts().equals(CopyFacts.NONE)) {
+                return Optional.of(Feature.COPY_FACTS);
+            }
             if (report.details().volume() != CopyReport.Volume.WORKS) {
                 return Optional.of(Feature.VOLUME_PROBES);
             }
@@ -597,6 +609,16 @@ public sealed interface Command {
 
     /// The owner has seen that the copy on the node has all that was written before commits began to wait for it.
     record ConfirmCopy(GroupName group, NodeName node, long version) implements OfCopies {}
+
+    /// The owner has seen that an asynchronous standby has caught up, or that it is too far behind.
+    ///
+    /// @param run of the standby's server that has caught up; empty: it is behind
+    record SetMember(GroupName group, NodeName node, long version, Optional<String> run) implements OfCopies {
+        @Override
+        public Optional<Feature> needs() {
+            return Optional.of(Feature.LOSSLESS_SWITCHOVERS);
+        }
+    }
 
     /// The primary has served clients while it prepared its stop, and the owner now begins to stop the group.
     record PrimaryPrepared(GroupName group, NodeName node, long epoch) implements OfCopies {}

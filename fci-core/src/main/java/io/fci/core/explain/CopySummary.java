@@ -1,8 +1,10 @@
 package io.fci.core.explain;
 
 import io.fci.core.replication.SetChoice;
+import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.State;
+import io.fci.core.status.CopyFaults;
 import io.fci.core.status.CopyStates;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +59,8 @@ public final class CopySummary {
     /// An asynchronous server may answer from its memory, so its stall proves nothing about its commits.
     public static boolean hasStalledPrimary(State state, Group group) {
         return !CopyStates.policy(group).asynchronous()
-                && group.owner().filter(owner -> CopyStates.isStalled(state, group, owner.node())).isPresent();
+                && group.owner().flatMap(owner -> CopyFaults.current(state, group, owner.node()))
+                        .filter(report -> report.details().volume() == CopyReport.Volume.STALLED).isPresent();
     }
 
     /// The copies that are not as they should be.

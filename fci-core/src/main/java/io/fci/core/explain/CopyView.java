@@ -7,9 +7,12 @@ import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.ResourcePolicy;
+import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
 import io.fci.core.state.StopReason;
 import io.fci.core.state.SuspensionTerms;
+import io.fci.core.status.CopyFaults;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.Overlooked;
@@ -52,17 +55,20 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
         var node = ChildGroups.nodeOf(child);
         var copy = group.replication().copy(node);
         var report = CopyStates.report(state, group, node);
+        var current = CopyFaults.current(state, group, node);
         boolean owns = group.owner().filter(owner -> owner.node().equals(node)).isPresent();
         var condition = ofProcess(state, child);
         if (condition == Condition.ONLINE && group.spec().role().isPresent()) {
-            condition = report.map(each -> ofData(state, group, copy, each)).orElse(Condition.STARTING);
+            condition = report.map(each -> ofData(state, group, node, each)).orElse(Condition.STARTING);
         }
         var details = Stream.of(
                 state.nodes().get(node).quiet().filter(_ -> isUnknown(state, child)),
                 CopyStates.failure(child).filter(_ -> ChildGroups.isExpected(state, child)).map(Wording::of),
                 child.resources().keySet().stream().flatMap(name -> Overlooked.of(state, child, name).stream())
                         .findFirst(),
-                report.flatMap(CopyView::volumeFault), report.map(each -> each.details().note()),
+                current.map(each -> CopyFaults.of(each).stream().map(Wording::of).collect(Collectors.joining("; "))),
+                report.map(each -> each.details().note()), report.map(each -> each.details().facts().remarks()),
+                ignoredFields(group).filter(_ -> owns),
                 copy.reason().filter(why -> !why.is(MessageCode.COPY_ASYNCHRONOUS)).map(why -> "dropped because "
                         + Wording.of(why)),
                 Optional.of("was the last primary").filter(_ -> group.spec().role().isPresent() && group.owner()
@@ -75,16 +81,20 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                 killAtExpiry(state, group, child).map(when -> when + ", which loses what it has not written to disk"));
         return new CopyView(node, group.spec().everyNode() ? Role.NONE : owns ? Role.PRIMARY : Role.STANDBY, condition,
                 copy.isInSync() && !CopyStates.policy(group).asynchronous() && !hasOtherData(copy),
-                report.flatMap(CopyView::volumeFault).isEmpty(),
+                current.filter(each -> each.details().isImpaired()).isEmpty(),
                 details.flatMap(Optional::stream).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")));
     }
 
-    private static Optional<String> volumeFault(CopyReport report) {
-        return switch (report.details().volume()) {
-            case WORKS -> Optional.empty();
-            case STALLED -> Optional.of("its data volume does not respond");
-            case FAILS -> Optional.of("its data volume refuses writes");
-        };
+    /// The copies have fixed restart limits, and a failed primary is always replaced.
+    private static Optional<String> ignoredFields(Group group) {
+        var usual = ResourcePolicy.DEFAULT;
+        var ignored = group.spec().role().map(ResourceSpec::policy).stream()
+                .flatMap(policy -> Stream.of(policy.onFailure() == usual.onFailure() ? "" : "on_failure",
+                        policy.maxRestarts() == usual.maxRestarts() ? "" : "max_restarts",
+                        policy.periodMillis() == usual.periodMillis() ? "" : "period",
+                        policy.retry().equals(usual.retry()) ? "" : "retry_period"))
+                .filter(field -> !field.isEmpty()).toList();
+        return Optional.of("FCI ignores the resource's " + String.join(", ", ignored)).filter(_ -> !ignored.isEmpty());
     }
 
     /// Why a loss of the quorum kills the copy; empty if it stays frozen.
@@ -134,7 +144,8 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
         return GroupStates.shown(state, child) != GroupStates.of(child);
     }
 
-    private static Condition ofData(State state, Group group, Copy copy, CopyReport report) {
+    private static Condition ofData(State state, Group group, NodeName node, CopyReport report) {
+        var copy = group.replication().copy(node);
         return switch (report.phase()) {
             case EMPTY -> copy.isKept() ? Condition.KEPT : Condition.EMPTY;
             case STARTING -> Condition.STARTING;
@@ -146,7 +157,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                     yield Condition.KEPT;
                 }
                 if (CopyStates.policy(group).asynchronous()) {
-                    yield isCatchingUp(state, group, report) ? Condition.CATCHING_UP : Condition.ONLINE;
+                    yield isCatchingUp(state, group, node, report) ? Condition.CATCHING_UP : Condition.ONLINE;
                 }
                 yield !copy.dataId().equals(report.dataId())
                         ? Condition.CATCHING_UP
@@ -156,9 +167,9 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
     }
 
     /// Older levels have only the note.
-    private static boolean isCatchingUp(State state, Group group, CopyReport report) {
+    private static boolean isCatchingUp(State state, Group group, NodeName node, CopyReport report) {
         return CopyStates.keepsLastWrites(state, group)
-                ? report.details().catchingUp()
+                ? CopyStates.isCatchingUp(state, group, node)
                 : !report.details().note().isEmpty();
     }
 

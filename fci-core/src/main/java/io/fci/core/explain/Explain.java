@@ -6,6 +6,7 @@ import io.fci.core.placement.FailoverBudget;
 import io.fci.core.placement.Finding;
 import io.fci.core.placement.Finding.Rule;
 import io.fci.core.placement.Majority;
+import io.fci.core.placement.MemberOffers;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.PrimaryChoice;
 import io.fci.core.placement.ProbeResults;
@@ -402,8 +403,11 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
     }
 
     private static String promotionConditions(State state, Group group) {
-        var lastWrites = Switchover.requiredAfterOwnerLoss(group)
-                .map(_ -> ", provided that its copy is known to have the last writes").orElse("");
+        boolean doubtful = Switchover.requiredAfterOwnerLoss(group).isPresent()
+                || MemberOffers.waitsAfterOwnerLoss(state, group);
+        var rivals = MemberOffers.pausedRivals(state, group);
+        var lastWrites = (doubtful ? ", provided that its copy is known to have the last writes" : "")
+                + (rivals.isEmpty() ? "" : ", unless the paused " + Majority.list(rivals, "or") + " has more data");
         var former = CopyStates.formerPrimaries(state, group);
         return former.isEmpty()
                 ? lastWrites

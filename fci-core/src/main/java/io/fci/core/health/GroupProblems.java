@@ -20,7 +20,6 @@ import io.fci.core.state.PauseState;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import io.fci.core.status.GroupStates;
-import io.fci.core.status.GroupStates.GroupState;
 import io.fci.core.status.Overlooked;
 import io.fci.core.wording.Wording;
 import java.util.ArrayList;
@@ -66,6 +65,7 @@ final class GroupProblems {
                 Subject.of(group.name()), found.requirementFailedSince(), group.name() + ": " + Wording.of(why),
                 "repair what the requirement checks; 'fci status " + group.name() + "' shows each node's result")));
         found.probeFindings();
+        found.problems.addAll(CopyProblems.of(state, group));
         return found.problems;
     }
 

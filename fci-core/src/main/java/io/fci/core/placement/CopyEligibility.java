@@ -28,14 +28,19 @@ public final class CopyEligibility {
         var child = ChildGroups.on(state, group, node.name()).orElseThrow();
         boolean owns = group.owner().filter(owner -> owner.node().equals(node.name())).isPresent();
         boolean lags = CopyStates.keepsLastWrites(state, group) && CopyStates.isCatchingUp(state, group, node.name());
-        if (!owns && (lags || CopyStates.isStalled(state, group, node.name())) && hasWorkingPrimary(state, group)) {
+        if (!owns && (lags || CopyStates.isImpaired(state, group, node.name())) && hasWorkingPrimary(state, group)) {
+            var impaired = CopyStates.isStalled(state, group, node.name())
+                    ? MessageCode.HAS_STALLED_COPY
+                    : MessageCode.HAS_FULL_COPY;
             // Such a copy is better than none once the primary has failed, but no planned change may choose it.
             return Optional.of(new Finding(Rule.COPY_STARTING,
-                    (lags ? MessageCode.HAS_LAGGING_COPY : MessageCode.HAS_STALLED_COPY).of(), ""));
+                    (lags ? MessageCode.HAS_LAGGING_COPY : impaired).of(), ""));
         }
         var handover = CopyStates.undemoted(state, group).filter(_ -> group.desired() == Group.Desired.ONLINE)
                 .map(former -> new Finding(Rule.COPY_STARTING, MessageCode.AWAITS_DEMOTION.of(former), ""))
-                .or(() -> Switchover.finding(state, group, node.name()));
+                .or(() -> Switchover.finding(state, group, node.name()))
+                .or(() -> MemberOffers.of(state, group).finding(node.name()))
+                .or(() -> AdoptionCheck.finding(state, group));
         if (handover.isPresent()) {
             return handover;
         }
@@ -105,16 +110,21 @@ public final class CopyEligibility {
         }
         var needed = group.replication().inSync().stream().filter(node -> missingData(state, group, node).isEmpty())
                 .toList();
+        var members = MemberOffers.of(state, group).absent();
+        var wanted = members.isEmpty() || members.equals(needed)
+                ? MessageCode.ONE_OF.join(needed)
+                : Message.text(Majority.list(members, "and"));
         var clauses = Verdicts.of(state, group.name(), group.spec()).stream()
                 .filter(verdict -> ChildGroups.on(state, group, verdict.node()).isPresent())
                 .map(verdict -> (needed.contains(verdict.node()) ? MessageCode.AND_IN_SYNC : MessageCode.NODE_IS)
                         .of(verdict.node(), verdict.obstacle().orElse(MessageCode.IS_ELIGIBLE.of())))
                 .toList();
-        return Optional.of(MessageCode.NO_COMPLETE_COPY.of(MessageCode.CLAUSES.join(clauses), needed.isEmpty()
-                ? MessageCode.NEEDS_OVERRIDE.of(group.name())
-                : hasStandbyWithData(state, group)
-                        ? MessageCode.NEEDS_COPY_OR_OVERRIDE.of(MessageCode.ONE_OF.join(needed), group.name())
-                        : MessageCode.NEEDS_COPY.of(MessageCode.ONE_OF.join(needed))));
+        return Optional.of(MessageCode.NO_COMPLETE_COPY.of(MessageCode.CLAUSES.join(clauses),
+                needed.isEmpty() && members.isEmpty()
+                        ? MessageCode.NEEDS_OVERRIDE.of(group.name())
+                        : hasStandbyWithData(state, group)
+                                ? MessageCode.NEEDS_COPY_OR_OVERRIDE.of(wanted, group.name())
+                                : MessageCode.NEEDS_COPY.of(wanted)));
     }
 
     /// Only such a copy can be promoted with a loss of data.

@@ -1,5 +1,6 @@
 package io.fci.core.placement;
 
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Failback;
 import io.fci.core.state.Group;
 import io.fci.core.state.Hold;
@@ -27,7 +28,10 @@ public final class Deadlines {
         var events = state.suspensions().pending().stream().mapToLong(Interruption::due);
         var rollouts = state.groups().parents().flatMap(parent -> RollingUpdate.next(state, parent).stream())
                 .mapToLong(RollingUpdate.Step::due);
-        return Stream.of(all(state), starts, events, rollouts).flatMapToLong(each -> each).min();
+        var waits = state.groups().parents().filter(parent -> parent.replication().rollout().isPresent())
+                .flatMapToLong(parent -> ChildGroups.of(state, parent).stream()
+                        .flatMapToLong(child -> RollingUpdate.giveUpAt(state, parent, child).stream()));
+        return Stream.of(all(state), starts, events, rollouts, waits).flatMapToLong(each -> each).min();
     }
 
     private static LongStream all(State state) {

@@ -28,7 +28,7 @@ public final class LocalRequirements {
                     && RequirementResults.isOnline(state, requirement.group().on(node));
         }
         return required.filter(group -> group.spec().role().isPresent())
-                .filter(group -> CopyStates.isCurrentStandby(state, group, node)
+                .filter(group -> CopyStates.servesReads(state, group, node)
                         || (group.owner().filter(owner -> owner.node().equals(node)).isPresent()
                                 && !hasStandby(state, group)))
                 .isPresent();
@@ -36,7 +36,7 @@ public final class LocalRequirements {
 
     private static boolean hasStandby(State state, Group group) {
         return state.nodes().values().stream().anyMatch(
-                node -> node.pauseState().paused().isEmpty() && CopyStates.isCurrentStandby(state, group, node.name()));
+                node -> node.pauseState().paused().isEmpty() && CopyStates.servesReads(state, group, node.name()));
     }
 
     static Stream<OnlineGroup> failed(State state, GroupSpec spec, NodeName node) {

@@ -14,6 +14,8 @@ import java.util.Optional;
 /// because a standby that is ahead of the primary has to be rewound.
 public final class PrimaryChoice {
     private static final long OFFER_WAIT_MILLIS = 2_000;
+    /// For an asynchronous standby that runs, and may have writes that the others lack.
+    private static final long SILENT_WAIT_MILLIS = 10_000;
     /// A former primary that still runs answers stale reads, so it gets the time that a demotion may take.
     private static final long DEMOTION_WAIT_MILLIS = 10_000;
     /// After this the group is reported as blocked. It still starts when a copy is ready.
@@ -32,42 +34,45 @@ public final class PrimaryChoice {
     public static Optional<NodeName> winner(State state, Group group) {
         Comparator<NodeName> order = Comparator
                 .comparing(node -> group.replication().term().avoid().equals(Optional.of(node)));
-        Comparator<NodeName> working = Comparator.comparing(node -> CopyStates.isStalled(state, group, node));
+        Comparator<NodeName> working = Comparator.comparing(node -> CopyStates.isImpaired(state, group, node));
         Comparator<NodeName> furthest = Comparator.comparing(
-                node -> offer(state, group, node).map(CopyReport.Offer::position).orElse(CopyPosition.UNKNOWN),
+                node -> CopyStates.offer(state, group, node).map(CopyReport.Offer::position)
+                        .orElse(CopyPosition.UNKNOWN),
                 Comparator.reverseOrder());
+        if (CopyStates.keepsLastWrites(state, group)) {
+            var members = MemberOffers.of(state, group);
+            return candidates(state, group).stream().min(furthest.thenComparing(node -> !members.winsTies(node))
+                    .thenComparing(working).thenComparing(order));
+        }
         // Only an asynchronous group loses writes by choosing a copy that is behind.
         return candidates(state, group).stream().min(CopyStates.policy(group).asynchronous()
                 ? order.thenComparing(furthest).thenComparing(working)
                 : working.thenComparing(order).thenComparing(furthest));
     }
 
-    /// Those of `nodes` that can be the [#winner]: a stalled synchronous copy loses to any other, whatever its data.
+    /// Those of `nodes` that can be the [#winner]: an impaired synchronous copy loses to any other, whatever its data.
     public static List<NodeName> contenders(State state, Group group, List<NodeName> nodes) {
         if (group.spec().role().isEmpty() || CopyStates.policy(group).asynchronous()) {
             return nodes;
         }
-        var working = nodes.stream().filter(node -> !CopyStates.isStalled(state, group, node)).toList();
+        var working = nodes.stream().filter(node -> !CopyStates.isImpaired(state, group, node)).toList();
         return working.isEmpty() ? nodes : working;
-    }
-
-    private static Optional<CopyReport.Offer> offer(State state, Group group, NodeName node) {
-        return CopyStates.report(state, group, node).flatMap(CopyReport::offer);
     }
 
     /// Whether waiting longer would not change the choice.
     public static boolean areComplete(State state, Group group) {
         var candidates = candidates(state, group);
         if (candidates.isEmpty() || hasPrimary(state, group)
-                || candidates.stream().anyMatch(node -> offer(state, group, node).isEmpty())) {
+                || candidates.stream().anyMatch(node -> CopyStates.offer(state, group, node).isEmpty())) {
             return false;
         }
         if (CopyStates.policy(group).asynchronous()) {
             // The positions are all that limits the loss.
-            return CopyEligibility.starting(state, group).isEmpty();
+            return CopyEligibility.starting(state, group).isEmpty() && MemberOffers.of(state, group).silent().isEmpty();
         }
         var inSync = group.replication().inSync();
-        return inSync.stream().filter(node -> offer(state, group, node).isPresent()).count() >= Math.min(inSync.size(),
+        return inSync.stream().filter(node -> CopyStates.offer(state, group, node).isPresent()).count() >= Math.min(
+                inSync.size(),
                 CopyStates.minCopies(state, group));
     }
 
@@ -79,11 +84,17 @@ public final class PrimaryChoice {
 
     /// @param since cluster time at which the wait began
     static long deadline(State state, Group group, long since) {
+        var members = MemberOffers.of(state, group);
+        if (winner(state, group).filter(members::allowPromotionOf).isEmpty()) {
+            return since + START_WAIT_MILLIS;
+        }
+        if (!members.silent().isEmpty()) {
+            return Math.clamp(members.qualifiedAt().orElse(since), since, since + START_WAIT_MILLIS)
+                    + SILENT_WAIT_MILLIS;
+        }
         var first = candidates(state, group).stream().mapToLong(node -> group.replication().copy(node).reportedAt())
                 .min();
-        return first.isEmpty()
-                ? since + START_WAIT_MILLIS
-                : Math.max(since, first.getAsLong())
-                        + (hasPrimary(state, group) ? DEMOTION_WAIT_MILLIS : OFFER_WAIT_MILLIS);
+        return Math.max(since, first.orElseThrow())
+                + (hasPrimary(state, group) ? DEMOTION_WAIT_MILLIS : OFFER_WAIT_MILLIS);
     }
 }

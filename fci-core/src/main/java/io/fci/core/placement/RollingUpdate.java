@@ -15,11 +15,13 @@ import io.fci.core.status.GroupStates.GroupState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Plans how a changed definition reaches the children of a group: node by node, and no further than the first failure.
 public final class RollingUpdate {
     /// A process without a health check is online as soon as it runs, even if it is about to exit.
     private static final long STABLE_MILLIS = 3_000;
+    public static final long MAX_WAIT_MILLIS = 600_000;
     private static final long NEVER = Long.MAX_VALUE;
 
     private RollingUpdate() {}
@@ -39,11 +41,9 @@ public final class RollingUpdate {
     /// Empty if all children are up to date, or if the next step waits for something other than time.
     public static Optional<Step> next(State state, Group parent) {
         var children = ChildGroups.of(state, parent);
-        // A paused node starts nothing, and a reservation shows that an earlier change is not finished.
+        // A reservation shows that an earlier change is not finished.
         var outdated = children.stream().filter(child -> isOutdated(parent, child) && child.reservations().isEmpty()
-                && (child.owner().isEmpty()
-                        || state.nodes().get(ChildGroups.nodeOf(child)).pauseState().paused().isEmpty()))
-                .toList();
+                && !isPostponed(state, parent, child)).toList();
         var harmless = outdated.stream().filter(child -> child.desired() == Group.Desired.OFFLINE
                 || !ChildGroups.restarts(child.spec(), wanted(parent, child))).findFirst();
         if (outdated.isEmpty() || harmless.isPresent()) {
@@ -61,6 +61,51 @@ public final class RollingUpdate {
                                 child -> LocalRequirements.dependants(state, child).stream()
                                         .anyMatch(RollingUpdate::stays)))
                         .flatMap(child -> step(state, parent, child, due));
+    }
+
+    /// A paused node starts nothing, and a kept copy without persistence would lose the data that it is kept for.
+    public static boolean isPostponed(State state, Group parent, Group child) {
+        var node = ChildGroups.nodeOf(child);
+        return child.owner().isPresent() && (state.nodes().get(node).pauseState().paused().isPresent()
+                || (parent.replication().copy(node).isKept() && hasUnsavedData(state, parent, node)));
+    }
+
+    private static boolean hasUnsavedData(State state, Group parent, NodeName node) {
+        return CopyStates.keepsLastWrites(state, parent) && !parent.replication().copy(node).isPersistent()
+                && (CopyStates.isIn(state, parent, node, CopyReport.Phase.STANDBY)
+                        || CopyStates.isIn(state, parent, node, CopyReport.Phase.PRIMARY));
+    }
+
+    /// Whether a restart would lose writes that no other copy has yet.
+    public static boolean wouldLoseWrites(State state, Group parent, NodeName node) {
+        var owner = parent.owner().filter(each -> stays(parent) && parent.replication().isPromoted());
+        if (!hasUnsavedData(state, parent, node) || owner.filter(each -> !each.node().equals(node)).isPresent()) {
+            return false;
+        }
+        return owner.isEmpty() || (target(state, parent).isEmpty() && parent.replication().copies().keySet().stream()
+                .anyMatch(other -> CopyStates.isCurrentStandby(state, parent, other)
+                        || CopyStates.isIn(state, parent, other, CopyReport.Phase.CLONING)));
+    }
+
+    /// The cluster time at which the running operation of a rollout gives up on an updated copy. A rebuild that makes
+    /// progress may take any time.
+    public static OptionalLong giveUpAt(State state, Group parent, Group child) {
+        var copy = parent.replication().copy(ChildGroups.nodeOf(child));
+        boolean rebuilds = copy.report().filter(report -> report.details().note().isEmpty()
+                && (report.phase() == CopyReport.Phase.CLONING || report.phase() == CopyReport.Phase.REWINDING))
+                .isPresent();
+        return state.operation(parent.replication().rollout().orElse(-1))
+                .filter(operation -> operation.isRunning() && !rebuilds && counts(state, child)
+                        && !isOutdated(parent, child) && !isReady(state, parent, child))
+                .stream().mapToLong(operation -> MAX_WAIT_MILLIS + child.resources().values().stream()
+                        .mapToLong(ResourceState::since)
+                        .reduce(Math.max(operation.course().started().clusterTime(), copy.reportedAt()), Math::max))
+                .findFirst();
+    }
+
+    /// Whether the child runs, and has caught up if it is a copy of data.
+    public static boolean isReady(State state, Group parent, Group child) {
+        return stableAt(state, parent, child) != NEVER;
     }
 
     /// A child that has never run on its node proves nothing about the new definition.
@@ -85,6 +130,7 @@ public final class RollingUpdate {
     private static Optional<Step> step(State state, Group parent, Group child, long due) {
         var dependants = LocalRequirements.dependants(state, child);
         return dependants.stream().allMatch(RollingUpdate::stays)
+                && !wouldLoseWrites(state, parent, ChildGroups.nodeOf(child))
                 && !Switchover.needsCopy(state, parent, state.nodes().get(ChildGroups.nodeOf(child)))
                         ? Optional.of(new Step(Math.max(due, retryAt(state, parent, child)), child,
                                 dependants.stream().filter(group -> target(state, group).isPresent()).findFirst()))

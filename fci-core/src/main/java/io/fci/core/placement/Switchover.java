@@ -2,7 +2,6 @@ package io.fci.core.placement;
 
 import io.fci.core.placement.Finding.Rule;
 import io.fci.core.state.ChildGroups;
-import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
 import io.fci.core.state.Drain;
 import io.fci.core.state.FinalPosition;
@@ -61,7 +60,7 @@ public final class Switchover {
             return Optional.empty();
         }
         var former = former(group).orElseThrow();
-        var offer = offer(state, group, node);
+        var offer = CopyStates.offer(state, group, node);
         if (node.equals(former)) {
             return Optional.of(new Finding(Rule.COPY_STARTING, MessageCode.HAS_NO_POSITION.of(), ""))
                     .filter(_ -> offer.isEmpty() && runs(state, group, node));
@@ -74,8 +73,11 @@ public final class Switchover {
                             .map(_ -> new Finding(Rule.NO_COMPLETE_COPY, doubt, ""));
         }
         if (!end.get().isKnown()) {
+            // Once the former primary has offered what it could save, the positions decide.
             return Optional.of(new Finding(isWanted(state, group, former) ? Rule.COPY_STARTING : Rule.NO_COMPLETE_COPY,
-                    MessageCode.MAY_LACK_LAST_WRITES.of(former), ""));
+                    MessageCode.MAY_LACK_LAST_WRITES.of(former), ""))
+                    .filter(_ -> end.get().persistence() == FinalPosition.Persistence.ALWAYS
+                            || CopyStates.offer(state, group, former).isEmpty());
         }
         // A restarted copy may have forgotten its term.
         var lacks = offer.get().position().term() == 0
@@ -85,13 +87,17 @@ public final class Switchover {
                 .filter(_ -> !end.get().isReachedBy(offer.get()));
     }
 
-    /// Whether the former primary may continue although its node is paused, because no other copy can take over.
+    /// Whether a copy may be promoted although its node is paused, because no other one has the last writes.
     public static boolean overridesPause(State state, Group group, Node node) {
+        if (!Shutdown.isMarked(state, node) && MemberOffers.of(state, group).isAhead(node.name())) {
+            return true;
+        }
         return required(state, group).isPresent() && former(group).equals(Optional.of(node.name()))
                 && isWanted(state, group, node.name()) && !mayBeStopped(state, group, node)
                 && group.replication().copies().keySet().stream()
-                        .noneMatch(other -> !other.equals(node.name()) && offer(state, group, other).isPresent()
-                                && Placement.eligible(state, group.name(), group.spec(), other));
+                        .noneMatch(
+                                other -> !other.equals(node.name()) && CopyStates.offer(state, group, other).isPresent()
+                                        && Placement.eligible(state, group.name(), group.spec(), other));
     }
 
     /// Whether the primary has to leave the node even if no standby can take over without a loss. A shutdown cannot be
@@ -102,12 +108,14 @@ public final class Switchover {
                         other -> !other.equals(node.name()) && CopyStates.isCurrentStandby(state, group, other)));
     }
 
-    /// Whether the former primary's copy must keep running: until the log knows of its demotion, and with a final
-    /// position until a successor is chosen.
+    /// Whether a copy must keep running: a former primary until the log knows of its demotion, and an asynchronous copy
+    /// with data until a successor is chosen.
     public static boolean needsCopy(State state, Group group, Node node) {
         return (node.reports() && CopyStates.undemoted(state, group).equals(Optional.of(node.name())))
-                || (group.deferredStart().isPresent() && required(state, group).isPresent()
-                        && former(group).equals(Optional.of(node.name())) && !Shutdown.isMarked(state, node));
+                || (group.deferredStart().isPresent() && !Shutdown.isMarked(state, node)
+                        && ((required(state, group).isPresent() && former(group).equals(Optional.of(node.name())))
+                                || (CopyStates.keepsLastWrites(state, group)
+                                        && CopyStates.isCurrentStandby(state, group, node.name()))));
     }
 
     /// The cluster time before which FCI does not repeat a move. It may miss its target again, and is an outage.
@@ -127,9 +135,5 @@ public final class Switchover {
     private static boolean runs(State state, Group group, NodeName node) {
         return CopyStates.isIn(state, group, node, Phase.STANDBY)
                 || CopyStates.isIn(state, group, node, Phase.STARTING);
-    }
-
-    private static Optional<CopyReport.Offer> offer(State state, Group group, NodeName node) {
-        return CopyStates.report(state, group, node).flatMap(CopyReport::offer);
     }
 }

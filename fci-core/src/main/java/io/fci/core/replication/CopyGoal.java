@@ -10,8 +10,10 @@ import java.util.List;
 /// @param adopt a copy without a data ID takes the data that it finds
 /// @param retiredRun a run of the server that must never be the primary again; may be empty
 /// @param discard a data ID whose data an operator has given up; may be empty
+/// @param protectsUnlogged an adoption must not empty unlogged tables
+/// @param needed commits or a promotion cannot do without this standby
 public record CopyGoal(Task task, Replication.Secret secret, List<String> peers, boolean adopt, String retiredRun,
-        String discard) {
+        String discard, boolean protectsUnlogged, boolean needed) {
     public CopyGoal {
         peers = List.copyOf(peers);
     }

@@ -1,5 +1,6 @@
 package io.fci.core.replication;
 
+import io.fci.core.placement.AdoptionCheck;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
@@ -29,8 +30,21 @@ public final class CopyGoals {
                 ? lead(group, self, nodes, step == RoleStep.LEAVING)
                 : follow(state, group, self).orElse(new CopyGoal.Seal());
         return new CopyGoal(task, replication.secret(), peers,
-                !replication.isAdopted() && CopyStates.policy(group).dataFrom().equals(self),
-                owns ? "" : replication.term().run(), replication.copy(self).discard().orElse(""));
+                !replication.isAdopted() && CopyStates.policy(group).dataFrom().equals(self)
+                        && AdoptionCheck.passes(state, group),
+                owns ? "" : replication.term().run(), replication.copy(self).discard().orElse(""),
+                replication.adoption().filter(adoption -> !adoption.discardUnlogged()).isPresent(),
+                !owns && isNeeded(state, group, self));
+    }
+
+    private static boolean isNeeded(State state, Group group, NodeName self) {
+        if (CopyStates.policy(group).asynchronous() || group.owner().isEmpty()) {
+            return CopyStates.policy(group).asynchronous() && group.deferredStart().isPresent();
+        }
+        long others = group.replication().members().keySet().stream()
+                .filter(node -> !node.equals(self) && CopyStates.absence(state, group, node).isEmpty()).count();
+        // The primary is no standby, so it counts as absent.
+        return others + 1 < CopyStates.minCopies(state, group);
     }
 
     private static CopyGoal.Task lead(Group group, NodeName self, List<NodeName> nodes, boolean leaving) {

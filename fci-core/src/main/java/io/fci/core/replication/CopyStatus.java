@@ -14,17 +14,30 @@ import java.util.SortedMap;
 /// @param trouble why the server does not work; empty if it does
 /// @param details with the exact backlog
 /// @param primary present once the promotion is complete
+/// @param saving the server is stopping, and its save makes progress
 public record CopyStatus(String run, CopyReport.Phase phase, String dataId, CopyPosition position,
-        Optional<CopyReport.Offer> offer, String trouble, CopyReport.Details details, Optional<Primary> primary) {
+        Optional<CopyReport.Offer> offer, String trouble, CopyReport.Details details, Optional<Primary> primary,
+        boolean saving) {
+    public CopyStatus(String run, CopyReport.Phase phase, String dataId, CopyPosition position,
+            Optional<CopyReport.Offer> offer, String trouble, CopyReport.Details details, Optional<Primary> primary) {
+        this(run, phase, dataId, position, offer, trouble, details, primary, false);
+    }
+
     /// @param version of the set for which commits wait
     /// @param acknowledged a commit of its own has returned
     /// @param tampered somebody changed the set in the server, so commits may have skipped its members
     /// @param prepared it is ready for its demotion
-    /// @param followers by data ID
+    /// @param followers by data ID; for Redis, by address
+    /// @param waitsForReplay commits wait until the standbys have applied them
     public record Primary(long epoch, CopyPosition fork, long version, boolean acknowledged, boolean tampered,
-            boolean prepared, SortedMap<String, Follower> followers) {
+            boolean prepared, SortedMap<String, Follower> followers, boolean waitsForReplay) {
         public Primary {
             followers = Sorted.copyOf(followers);
+        }
+
+        public Primary(long epoch, CopyPosition fork, long version, boolean acknowledged, boolean tampered,
+                boolean prepared, SortedMap<String, Follower> followers) {
+            this(epoch, fork, version, acknowledged, tampered, prepared, followers, false);
         }
     }
 

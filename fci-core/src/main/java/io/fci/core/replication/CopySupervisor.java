@@ -1,19 +1,25 @@
 package io.fci.core.replication;
 
 import io.fci.core.command.Command;
+import io.fci.core.placement.Placement;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyFacts;
+import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.Replicated;
 import io.fci.core.state.Replication;
 import io.fci.core.state.State;
+import io.fci.core.status.CopyFaults;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.Times;
+import io.fci.core.wording.Wording;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,6 +33,7 @@ public final class CopySupervisor {
     private final NodeName self;
     private Optional<CopyStatus> status = Optional.empty();
     private SetPlanner planner = new SetPlanner();
+    private MemberPlanner members = new MemberPlanner();
     private long plannedEpoch;
     private long heardAt;
     private long healthyAt;
@@ -34,6 +41,8 @@ public final class CopySupervisor {
     private long notedAt;
     private long othersMissingAt;
     private long irreplaceableAt;
+    /// When it was last seen to store data, or to have no better successor.
+    private long storingAt;
 
     public CopySupervisor(NodeName self, long now) {
         this.self = self;
@@ -42,6 +51,7 @@ public final class CopySupervisor {
         this.progressAt = now;
         this.othersMissingAt = now;
         this.irreplaceableAt = now;
+        this.storingAt = now;
         this.notedAt = now - NOTE_INTERVAL_MILLIS;
     }
 
@@ -59,14 +69,17 @@ public final class CopySupervisor {
         status = Optional.of(next);
         heardAt = now;
         progressAt = returned ? now : progressAt;
-        if (next.trouble().isEmpty() || returned) {
+        if (next.trouble().isEmpty() || next.saving() || returned) {
             healthyAt = now;
         }
         long epoch = ownEpoch(group).orElse(0L);
         if (epoch != plannedEpoch) {
             plannedEpoch = epoch;
             planner = new SetPlanner();
+            members = new MemberPlanner();
+            storingAt = now;
         }
+        members.observe(next, epoch, now);
         if (isStalled(next) && !next.trouble().isEmpty()) {
             // The positions may be old, and say nothing about the standbys.
             planner.paused();
@@ -94,6 +107,12 @@ public final class CopySupervisor {
     /// The node has been suspended.
     public void paused() {
         planner.paused();
+        members.paused();
+    }
+
+    /// Whether a kill would lose a save that is making progress.
+    public boolean isSaving(long now) {
+        return now - heardAt < FAILURE_MILLIS && status.filter(CopyStatus::saving).isPresent();
     }
 
     private Optional<Long> ownEpoch(Group group) {
@@ -101,7 +120,8 @@ public final class CopySupervisor {
     }
 
     public Optional<Command.OfCopies> changeOfSet(State state, Group group, long now) {
-        return ownEpoch(group).filter(epoch -> epoch == plannedEpoch).flatMap(_ -> planner.next(state, group, now));
+        return ownEpoch(group).filter(epoch -> epoch == plannedEpoch)
+                .flatMap(_ -> planner.next(state, group, now).or(() -> members.next(state, group)));
     }
 
     /// Empty if the log is up to date.
@@ -151,20 +171,44 @@ public final class CopySupervisor {
                 && group.spec().replicated().orElseThrow().engine() instanceof Replicated.Driven);
         // A standby that streams again is reported at once, because moves wait for that.
         boolean recovered = current.phase() == Phase.STANDBY && note.isEmpty();
-        return new CopyReport(epoch, attempt, current.run(), current.phase(), current.dataId(), current.offer(),
+        boolean wasSealed = known.flatMap(CopyReport::offer).isPresent();
+        return new CopyReport(epoch, attempt, current.run(), current.phase(), current.dataId(),
+                current.offer().map(offer -> withStoredTerm(group, offer, current.dataId())),
                 new CopyReport.Details(details.port(), backlog,
                         planner.stalledMillis() >= CopyStates.policy(group).standbyTimeoutMillis(),
                         details.configuration(),
                         settled.filter(_ -> !recovered).map(CopyReport.Details::note).orElse(shown),
-                        asynchronous && catchingUp && settled.map(CopyReport.Details::catchingUp).orElse(true),
+                        asynchronous && catchingUp
+                                && (wasSealed || settled.map(CopyReport.Details::catchingUp).orElse(true)),
                         details.end().filter(
                                 end -> asynchronous && end.position().term() == group.replication().term().number()),
-                        Feature.VOLUME_PROBES.isIn(state) ? details.volume() : CopyReport.Volume.WORKS));
+                        Feature.VOLUME_PROBES.isIn(state) ? details.volume() : CopyReport.Volume.WORKS,
+                        Feature.COPY_FACTS.isIn(state)
+                                ? facts(group, settled.map(CopyReport.Details::facts).orElse(details.facts()))
+                                : CopyFacts.NONE));
+    }
+
+    /// A server that is starting has not said yet whether it has persistence.
+    private CopyFacts facts(Group group, CopyFacts current) {
+        return current.withPersistence(current.persistence().or(() -> group.replication().copy(self).report()
+                .flatMap(last -> last.details().facts().persistence())));
+    }
+
+    /// A driver program forgets its term in a restart, but its position is that of a durable log.
+    private CopyReport.Offer withStoredTerm(Group group, CopyReport.Offer offer, String dataId) {
+        var copy = group.replication().copy(self);
+        return offer.position().term() == 0 && group.spec().replicated().orElseThrow().hasDriverProgram()
+                && copy.isPersistent() && copy.standing().dataId().equals(dataId)
+                        ? new CopyReport.Offer(new CopyPosition(copy.standing().term(), offer.position().offset()),
+                                offer.highestTerm())
+                        : offer;
     }
 
     /// Why the copy's processes have to be killed; empty if they work.
     public Optional<String> hang(State state, Group group, long now) {
-        irreplaceableAt = hasBetterCopies(state, group) ? irreplaceableAt : now;
+        irreplaceableAt = CopyStates.isStalled(state, group, self) && hasBetterCopies(state, group)
+                ? irreplaceableAt
+                : now;
         if (now - heardAt >= FAILURE_MILLIS) {
             return Optional.of("the copy has not responded for " + Times.period(FAILURE_MILLIS));
         }
@@ -184,10 +228,10 @@ public final class CopySupervisor {
                 .filter(_ -> heardAt - progressAt >= timeout);
     }
 
-    /// Whether this is a stalled primary without which the other copies could commit. The log must have its own stall,
-    /// which shows that it would have theirs too.
+    /// Whether this is a primary without which the other copies could commit. The log must have its own fault, which
+    /// shows that it would have theirs too.
     private boolean hasBetterCopies(State state, Group group) {
-        if (ownEpoch(group).isEmpty() || !CopyStates.isStalled(state, group, self)) {
+        if (ownEpoch(group).isEmpty()) {
             return false;
         }
         var others = followers(state, group).stream().filter(node -> state.nodes().get(node).reports()).toList();
@@ -227,6 +271,13 @@ public final class CopySupervisor {
         if (status.filter(each -> !each.dataId().equals(group.replication().copy(self).dataId())).isPresent()) {
             return Optional.of("its copy no longer has the data for which it was chosen");
         }
+        var full = CopyStates.report(state, group, self).filter(report -> report.details().cannotStore());
+        if (full.isEmpty() || !hasBetterCopies(state, group) || !hasSuccessor(state, group)) {
+            storingAt = heardAt;
+        } else if (heardAt - storingAt >= FAILURE_MILLIS) {
+            return Optional.of(Wording.of(CopyFaults.ofVolume(full.get()).orElse(MessageCode.CANNOT_STORE.of()))
+                    + ", while other copies have room");
+        }
         // Another primary helps only if the other copies could commit without this one.
         var others = followers(state, group);
         if (others.size() < CopyStates.minCopies(state, group)
@@ -241,11 +292,16 @@ public final class CopySupervisor {
                         2 * CopyStates.policy(group).standbyTimeoutMillis()));
     }
 
+    /// A primary that cannot store data still serves reads, so it stays unless another node may take the group.
+    private boolean hasSuccessor(State state, Group group) {
+        return Placement.best(state, group.name(), group.spec(), List.of(self)).isPresent();
+    }
+
     /// A rebuild has a note only while its attempts fail, perhaps because it cannot reach this primary. One that makes
     /// progress does not count, since a failover would restart it.
     private static boolean mayFollowAnother(State state, Group group, NodeName node) {
         return CopyStates.report(state, group, node)
-                .filter(report -> report.details().volume() == CopyReport.Volume.WORKS)
+                .filter(report -> !report.details().isImpaired())
                 .filter(report -> switch (report.phase()) {
                     case STANDBY -> true;
                     case REWINDING, CLONING -> !report.details().note().isEmpty();

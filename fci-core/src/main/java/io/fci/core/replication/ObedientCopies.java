@@ -2,6 +2,7 @@ package io.fci.core.replication;
 
 import io.fci.core.command.Command;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
@@ -41,10 +42,15 @@ public final class ObedientCopies {
         var current = CopyStates.report(state, group, node);
         var offer = Optional.of(offer(group, current)).filter(_ -> group.owner().isEmpty());
         var volume = current.map(report -> report.details().volume()).orElse(CopyReport.Volume.WORKS);
+        var term = group.replication().term();
+        // Any other new run would count as a restart.
+        var run = current.map(CopyReport::run).filter(each -> owns || !each.equals(term.run()))
+                .orElse("simulated after term " + term.number());
+        var facts = last.map(report -> report.details().facts()).orElse(CopyFacts.NONE);
         var next = new CopyReport(child.owner().orElseThrow().epoch(),
                 child.resources().get(child.resources().firstKey()).attempt(),
-                owns ? "simulated" : "simulated after term " + group.replication().term().number(), phase, dataId,
-                offer, CopyReport.Details.NONE.with(volume));
+                run, phase, dataId,
+                offer, CopyReport.Details.NONE.with(volume).with(facts));
         return last.equals(Optional.of(next))
                 ? Optional.empty()
                 : Optional.of(new Command.ReportCopy(group.name(), node, next, Replication.Secret.NONE));
@@ -64,6 +70,16 @@ public final class ObedientCopies {
         if (!replication.isPromoted() || !members.equals(replication.members())) {
             return Optional.of(new Command.SetCopies(group.name(), owner, replication.version(), CopyPosition.UNKNOWN,
                     members, false));
+        }
+        if (CopyStates.keepsLastWrites(state, group)) {
+            return replication.copies().keySet().stream()
+                    .filter(node -> CopyStates.isCurrentStandby(state, group, node)
+                            && !replication.copy(node).standing().isIntact())
+                    .flatMap(node -> CopyStates.report(state, group, node).filter(report -> !report.dataId().isEmpty())
+                            .<Command>map(report -> new Command.SetMember(group.name(), node, replication.version(),
+                                    Optional.of(report.run())))
+                            .stream())
+                    .findFirst();
         }
         return members.keySet().stream()
                 .filter(node -> !replication.copy(node).isInSync() && CopyStates.absence(state, group, node).isEmpty())

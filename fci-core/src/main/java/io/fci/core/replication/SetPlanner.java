@@ -93,9 +93,12 @@ public final class SetPlanner {
         holdDowns.put(node, new HoldDown(now + millis, millis, dataId, offset));
     }
 
+    /// Up to where the copy has released commits.
     private long flushed(String dataId) {
-        return status.flatMap(CopyStatus::primary).map(primary -> primary.followers().get(dataId))
-                .map(CopyStatus.Follower::flushed).orElse(-1L);
+        return status.flatMap(CopyStatus::primary)
+                .flatMap(primary -> Optional.ofNullable(primary.followers().get(dataId))
+                        .map(follower -> primary.waitsForReplay() ? follower.applied() : follower.flushed()))
+                .orElse(-1L);
     }
 
     /// The next proposal; the same one again until the state has it.

@@ -16,6 +16,9 @@
 /// The promoted copy is in the old primary's set and never acknowledges to it again, so the old primary completes no
 /// commit.
 ///
+/// Asynchronous groups have members instead of a set: see `MemberOffers`, `MemberPlanner` and `MemberRules`.
+/// `StaleCopyPropertyTest` checks them with the same toy database.
+///
 /// ## Tested incidents
 ///
 /// `DatabaseIncidentsIT` replays these reports from users of other cluster managers, by these numbers.

@@ -98,6 +98,13 @@ public final class ChildCommands {
         GroupRules.bringOnline(turn, c);
     }
 
+    public static void act(Turn turn, Command.ActOnResource c) {
+        turn.state().group(c.group()).filter(group -> group.name().isChild()
+                && c.act() == Command.ActOnResource.Act.RESTART)
+                .ifPresent(child -> SwitchoverRules.beforeStop(turn, child.name().root(), ChildGroups.nodeOf(child)));
+        ResourceRules.act(turn, c);
+    }
+
     /// Clears the children too, and so resumes an update that a failure has halted.
     public static void clear(Turn turn, Command.ClearFailures c) {
         FailurePolicy.clear(turn, c);

@@ -57,6 +57,7 @@ final class ChildDrain {
                 return waits;
             }
         }
+        SwitchoverRules.beforeStop(turn, parent.name(), node);
         turn.put(GroupRules.redirect(child, new Ownership.Next.Assign(Optional.empty(), Optional.empty())));
         turn.event(Event.Severity.INFO, EventCode.GROUP_STOPPING, child, Optional.of(node),
                 MessageCode.GROUP_LEAVING.of(child.name(), node, MessageCode.AND_WAITS.of(),

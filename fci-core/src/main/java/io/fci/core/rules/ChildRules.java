@@ -3,6 +3,7 @@ package io.fci.core.rules;
 import io.fci.core.command.Command;
 import io.fci.core.placement.RollingUpdate;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Group.Desired;
 import io.fci.core.state.GroupName;
@@ -31,7 +32,10 @@ public final class ChildRules {
 
     public static void settle(State before, Turn turn, Command command) {
         if (command instanceof Command.TimePassed) {
-            turn.state().groups().parents().map(Group::name).toList().forEach(name -> rollOut(turn, name));
+            turn.state().groups().parents().map(Group::name).toList().forEach(name -> {
+                rollOut(turn, name);
+                RolloutRules.settle(turn, turn.group(name));
+            });
         }
         var seen = before;
         for (int round = 0; round < MAX_ROUNDS && turn.changed() && turn.state().groups().anyParents(); round++) {
@@ -87,6 +91,7 @@ public final class ChildRules {
         for (var dependant : turn.state().groups().requiring(name).map(Group::name).toList()) {
             RequirementRules.reconsider(turn, turn.group(dependant), command);
         }
+        RolloutRules.settle(turn, turn.group(name));
         Operations.running(turn, turn.group(name)).ifPresent(operation -> finish(turn, turn.group(name), operation));
     }
 
@@ -103,14 +108,19 @@ public final class ChildRules {
             }
         }
         boolean online = parent.desired() == Desired.ONLINE || parent.owner().isPresent();
+        // The next start needs the final position, which a copy that is ordered to stop can no longer report.
+        boolean demoting = CopyStates.keepsLastWrites(turn.state(), parent)
+                && CopyStates.undemoted(turn.state(), parent)
+                        .filter(node -> turn.state().nodes().get(node).reports()).isPresent();
         for (var child : ChildGroups.of(turn.state(), parent)) {
             boolean wanted = nodes.contains(ChildGroups.nodeOf(child));
             if (!wanted && child.owner().isEmpty()) {
                 remove(turn, child);
             } else if (wanted && online && child.desired() == Desired.OFFLINE) {
                 start(turn, child);
-            } else if (!online || (!wanted
-                    && parent.owner().filter(owner -> owner.node().equals(ChildGroups.nodeOf(child))).isEmpty())) {
+            } else if (!demoting && (!online || (!wanted
+                    && parent.owner().filter(owner -> owner.node().equals(ChildGroups.nodeOf(child))).isEmpty()))) {
+                SwitchoverRules.beforeStop(turn, parent.name(), ChildGroups.nodeOf(child));
                 GroupRules.takeOffline(turn, new Command.TakeOffline(child.name(), OptionalLong.empty()));
             }
         }
@@ -150,6 +160,9 @@ public final class ChildRules {
     }
 
     private static void redefine(Turn turn, Group parent, Group child) {
+        if (ChildGroups.restarts(child.spec(), RollingUpdate.wanted(parent, child))) {
+            SwitchoverRules.beforeStop(turn, parent.name(), ChildGroups.nodeOf(child));
+        }
         GroupRules.redefine(turn, child, new Command.UpdateGroup(child.name(), RollingUpdate.wanted(parent, child),
                 child.labels(), OptionalLong.empty(), true, false));
         // A child has no standby, so no probe result would ever release a start that the update holds.
@@ -160,11 +173,15 @@ public final class ChildRules {
 
     /// The caller of an update can wait until all nodes have it.
     static void updated(Turn turn, Group parent) {
-        if (parent.spec().everyNode() && parent.desired() == Desired.ONLINE
-                && ChildGroups.of(turn.state(), parent).stream()
-                        .anyMatch(child -> ChildGroups.restarts(child.spec(), RollingUpdate.wanted(parent, child)))) {
+        if (parent.desired() == Desired.OFFLINE || ChildGroups.of(turn.state(), parent).stream()
+                .noneMatch(child -> ChildGroups.restarts(child.spec(), RollingUpdate.wanted(parent, child)))) {
+            return;
+        }
+        if (parent.spec().everyNode()) {
             turn.put(Operations.begin(turn, parent, Operation.Kind.RESTART, Operation.Cause.CONFIG_CHANGED,
                     GroupRules.changed(parent), OptionalLong.empty()));
+        } else if (Feature.ROLLOUT_OPERATIONS.isIn(turn.state())) {
+            RolloutRules.begin(turn, parent);
         }
     }
 
@@ -218,6 +235,7 @@ public final class ChildRules {
     }
 
     static void removeChildren(Turn turn, Group parent) {
+        RolloutRules.fail(turn, parent, MessageCode.GROUP_DELETED.of(parent.name()));
         ChildGroups.of(turn.state(), parent).forEach(child -> remove(turn, child));
     }
 

@@ -58,6 +58,10 @@ final class ChildSpecRules {
                         && inSync.stream().noneMatch(spec::lists),
                 "spec.placement.possible_nodes",
                 "would lose its last in-sync copy; keep one of " + Verdicts.join(inSync));
+        var needed = stored.replication().copies().keySet().stream().filter(node -> stored.spec().lists(node)
+                && !spec.lists(node) && !inSync.contains(node) && MemberRules.isNeeded(state, stored, node)).toList();
+        refuseIf(!needed.isEmpty(), "spec.placement.possible_nodes", "may have its last writes on "
+                + Verdicts.join(needed) + "; remove that node once the group has a primary elsewhere");
     }
 
     private static Optional<List<String>> data(GroupSpec spec) {

@@ -7,10 +7,12 @@ import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
 import io.fci.core.command.Command;
 import io.fci.core.placement.CopyEligibility;
 import io.fci.core.placement.Finding;
+import io.fci.core.placement.MemberOffers;
 import io.fci.core.placement.Switchover;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Copy;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Event;
 import io.fci.core.state.EventCode;
@@ -39,7 +41,8 @@ final class CopyOverrides {
             return;
         }
         // A copy that never reports its position must not keep the operator from choosing another one.
-        boolean awaitsLastWrites = Switchover.required(state, group).isPresent();
+        boolean awaitsLastWrites = Switchover.required(state, group).isPresent()
+                || MemberOffers.of(state, group).isWaiting();
         if (!(group.ownership() instanceof Ownership.Unowned) || group.desired() == Group.Desired.OFFLINE
                 || !group.replication().isAdopted()
                 || (CopyEligibility.anyComplete(state, group) && !awaitsLastWrites)) {
@@ -92,12 +95,22 @@ final class CopyOverrides {
         var next = (copy.isKept() ? copy.as(Copy.Membership.NONE, "") : copy).withDiscard(dataId);
         if (!next.equals(copy)) {
             requireOtherStandbys(turn.state(), group, node);
+            requireCloneablePrimary(turn.state(), group, node);
             turn.put(group.withReplication(group.replication().with(node, next)));
             CopyRules.event(turn, Event.Severity.WARNING, EventCode.COPY_REBUILDING, group, node,
                     MessageCode.COPY_REBUILD_ORDERED);
             // A copy whose server cannot start is the usual reason for this request.
             FailurePolicy.clear(turn, new Command.ClearFailures(group.name().on(node), Optional.empty()));
         }
+    }
+
+    private static void requireCloneablePrimary(State state, Group group, NodeName node) {
+        CopyStates.report(state, group, group.owner().orElseThrow().node()).map(report -> report.details().facts())
+                .filter(facts -> facts.has(CopyFacts.Fault.NOT_CLONEABLE)).ifPresent(facts -> {
+                    throw Refused.because(WOULD_DISRUPT, "the copy on " + node + " stays as it is, because the primary"
+                            + " of group '" + group.name() + "' cannot be cloned: " + facts.remarks(), "node",
+                            node.value());
+                });
     }
 
     /// Commits would wait for the whole clone. If the copy does not run, they are waiting already.

@@ -10,11 +10,13 @@ import io.fci.core.placement.RequirementResults;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Copy;
 import io.fci.core.state.Copy.Membership;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
+import io.fci.core.state.FormerData;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
@@ -25,6 +27,7 @@ import io.fci.core.state.Replication;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
+import io.fci.core.status.CopyFaults;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.Times;
 import java.util.List;
@@ -49,6 +52,7 @@ public final class CopyRules {
             case Command.ReportCopy c -> report(turn, group, c);
             case Command.SetCopies c -> set(turn, group, c);
             case Command.ConfirmCopy c -> confirm(turn, group, c);
+            case Command.SetMember c -> MemberRules.set(turn, group, c);
             case Command.PrimaryPrepared c -> prepared(turn, group, c);
             case Command.AcceptDataLoss c -> CopyOverrides.acceptDataLoss(turn, group, c.node());
             case Command.RebuildCopy c -> CopyOverrides.rebuild(turn, group, c.node());
@@ -58,7 +62,7 @@ public final class CopyRules {
     private static void report(Turn turn, Group group, Command.ReportCopy c) {
         var report = c.report();
         var before = group.replication().copy(c.node());
-        var next = group.replication().with(c.node(), before.withReport(report, turn.now()));
+        var next = group.replication().with(c.node(), MemberRules.reported(turn, group, c.node(), report));
         // A copy that is ordered to stop may be unable to exit, and a promotion waits for it.
         boolean halted = report.phase() == Phase.STOPPED
                 && CopyStates.undemoted(turn.state(), group).equals(Optional.of(c.node())) && before.report()
@@ -70,7 +74,7 @@ public final class CopyRules {
         if (Stream
                 .of(report.run(), report.dataId(), report.details().note(), report.details().configuration(),
                         c.secret().value())
-                .anyMatch(text -> text.length() > CopyReport.MAX_TEXT)) {
+                .anyMatch(text -> text.length() > CopyReport.MAX_TEXT) || isTooLarge(report.details().facts())) {
             throw Refused.because(INVALID_FIELD, "the report of a copy has a text that is too long");
         }
         if (next.secret().equals(Replication.Secret.NONE)) {
@@ -82,7 +86,7 @@ public final class CopyRules {
         if (!next.isAdopted() && c.node().equals(CopyStates.policy(group).dataFrom()) && report.phase() == Phase.STANDBY
                 && !report.dataId().isEmpty()) {
             next = next.with(c.node(), next.copy(c.node()).as(Membership.IN_SYNC, report.dataId()))
-                    .withVersion(turn.revision());
+                    .withVersion(turn.revision()).withAdoption(Optional.empty());
             event(turn, Severity.INFO, EventCode.COPY_IN_SYNC, group, c.node(), MessageCode.COPY_ADOPTED);
         }
         turn.put(group.withReplication(next.withTerm(SwitchoverRules.reported(turn, group, c.node(), report))));
@@ -91,10 +95,19 @@ public final class CopyRules {
             event(turn, Severity.INFO, EventCode.COPY_REBUILDING, group, c.node(),
                     report.phase() == Phase.CLONING ? MessageCode.COPY_CLONING : MessageCode.COPY_REWINDING);
         }
+        var known = before.report().map(CopyFaults::of).orElse(List.of());
+        CopyFaults.of(report).stream().filter(fault -> !known.contains(fault)).forEach(fault -> event(turn,
+                Severity.WARNING, EventCode.COPY_IMPAIRED, group, c.node(), MessageCode.COPY_IMPAIRED, fault));
+    }
+
+    private static boolean isTooLarge(CopyFacts facts) {
+        return facts.remarks().length() > CopyFacts.MAX_REMARKS || facts.former().filter(
+                data -> data.lineage().length() > CopyReport.MAX_TEXT || data.forks().size() > FormerData.MAX_FORKS)
+                .isPresent();
     }
 
     /// Each assignment changes the version, so this also refuses a former owner.
-    private static void requireVersion(Group group, long version) {
+    static void requireVersion(Group group, long version) {
         if (group.owner().isEmpty() || group.replication().version() != version) {
             throw Refused.because(STALE, "the copies or the owner of group " + group.name() + " have changed");
         }
@@ -130,7 +143,7 @@ public final class CopyRules {
             event(turn, Severity.WARNING, EventCode.COPIES_UNCONFIRMED, group, c.node(),
                     MessageCode.COPIES_UNCONFIRMED);
         }
-        turn.put(group.withReplication(next));
+        turn.put(group.withReplication(CopyStates.policy(group).asynchronous() ? next : MemberRules.forget(next)));
     }
 
     private static void requireValid(State state, Group group, Command.SetCopies c) {
@@ -157,11 +170,14 @@ public final class CopyRules {
                 Math.max(0, turn.now() - group.resource(group.spec().role().orElseThrow().name()).since()),
                 Optional.empty());
         event(turn, Severity.INFO, EventCode.COPY_PROMOTED, group, c.node(), MessageCode.COPY_PROMOTED, term.number());
-        if (c.fork().term() > 0 && c.fork().term() + 1 < term.number() && !CopyStates.policy(group).asynchronous()) {
+        // A driver that reports facts also archives the history files of the skipped terms.
+        if (c.fork().term() > 0 && c.fork().term() + 1 < term.number() && !CopyStates.policy(group).asynchronous()
+                && replication.copy(c.node()).report().flatMap(report -> report.details().facts().persistence())
+                        .isEmpty()) {
             turn.event(Severity.WARNING, EventCode.TERM_SKIPPED, group, Optional.of(c.node()),
                     MessageCode.TERM_SKIPPED.of(group.name(), c.fork().term(), term.number()));
         }
-        return replication.withTerm(term.promotedAt(c.fork()));
+        return MemberRules.promoted(turn.state(), group, replication.withTerm(term.promotedAt(c.fork())), c.node());
     }
 
     private static Message dropReason(State state, Group group, NodeName node) {
@@ -246,6 +262,7 @@ public final class CopyRules {
                 next = next.with(member, next.copy(member).dropped(MessageCode.COPY_ASYNCHRONOUS.of()));
             }
         }
+        next = MemberRules.assigned(turn, group, next, node);
         return group.withReplication(
                 next.with(node, next.copy(node).as(Membership.IN_SYNC, report.dataId()).withDiscard(Optional.empty()))
                         .withVersion(turn.revision())
@@ -297,6 +314,12 @@ public final class CopyRules {
                                     + "'; bring it back, or start that group elsewhere with --accept-data-loss",
                             "node", removed.value());
                 });
+        state.groups().parents().filter(group -> MemberRules.isNeeded(state, group, removed)).findFirst()
+                .ifPresent(group -> {
+                    throw Refused.because(WOULD_DISRUPT, "node '" + removed + "' may have the last writes of group '"
+                            + group.name() + "'; first start that group elsewhere, if need be with --accept-data-loss",
+                            "node", removed.value());
+                });
     }
 
     /// A member stays until the owner drops it, so that the set does not shrink below its minimum. A kept copy may
@@ -320,6 +343,8 @@ public final class CopyRules {
         for (var node : next.members().keySet()) {
             next = next.with(node, next.copy(node).dropped(MessageCode.COPY_AFTER_RECOVERY.of()));
         }
-        return group.spec().role().isPresent() ? group.withReplication(next.withVersion(turn.revision())) : group;
+        return group.spec().role().isPresent()
+                ? group.withReplication(MemberRules.recovered(turn.state(), group, next).withVersion(turn.revision()))
+                : group;
     }
 }

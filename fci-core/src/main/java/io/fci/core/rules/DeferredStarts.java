@@ -2,8 +2,9 @@ package io.fci.core.rules;
 
 import io.fci.core.placement.CopyEligibility;
 import io.fci.core.placement.Finding.Rule;
-import io.fci.core.placement.PrimaryChoice;
+import io.fci.core.placement.MemberOffers;
 import io.fci.core.placement.Placement;
+import io.fci.core.placement.PrimaryChoice;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.placement.Verdicts;
@@ -57,11 +58,12 @@ final class DeferredStarts {
         boolean late = turn.now() >= StartOrder.deadline(state, group).orElseThrow();
         if (StartOrder.firstNotOnline(state, group.spec()).isPresent()) {
             Assignment.place(turn, group, winner);
-        } else if (winner.isPresent() && (late || PrimaryChoice.areComplete(state, group))) {
+        } else if (winner.filter(MemberOffers.of(state, group)::allowPromotionOf).isPresent()
+                && (late || PrimaryChoice.areComplete(state, group))) {
             start.target().filter(target -> !winner.get().equals(target))
                     .ifPresent(missed -> passOver(turn, group, missed, winner.get()));
             Assignment.assign(turn, group, Assignment.fresh(turn, group), winner.get());
-        } else if (winner.isEmpty() && (late || CopyEligibility.starting(state, group).isEmpty())) {
+        } else if (late || (winner.isEmpty() && CopyEligibility.starting(state, group).isEmpty())) {
             Assignment.block(turn, group);
         } else if (!waiting(turn, group, start).equals(group)) {
             turn.put(waiting(turn, group, start));

@@ -64,6 +64,11 @@ public final class GroupRules {
         }
         SpecRules.check(turn.state(), c.group(), c.spec());
         var group = fresh(turn, c);
+        // A driver program cannot describe data that it has not adopted.
+        if (Feature.CHECKED_ADOPTIONS.isIn(turn.state())
+                && c.spec().replicated().filter(replicated -> !replicated.hasDriverProgram()).isPresent()) {
+            group = group.withReplication(group.replication().withAdoption(Optional.of(c.adoption())));
+        }
         turn.put(group);
         turn.event(Severity.INFO, EventCode.GROUP_CREATED, group, Optional.empty(),
                 turn.reworded(MessageCode.GROUP_CREATED, MessageCode.NEW_GROUP).of(c.group()));

@@ -4,11 +4,14 @@ import io.fci.core.placement.Finding;
 import io.fci.core.placement.Shutdown;
 import io.fci.core.placement.Switchover;
 import io.fci.core.placement.Verdicts;
-import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Drain;
+import io.fci.core.state.Event;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
@@ -50,8 +53,32 @@ final class SwitchoverRules {
                 .map(end -> group.withReplication(replication.withTerm(term.withEnd(Optional.of(end))))).orElse(group);
     }
 
-    /// After a failure the group may lose writes, and must not wait for its former primary. An offline group stops all
-    /// its copies before they could report their positions.
+    /// A request stops or restarts a copy. A primary that is not demoted first reports no final position.
+    static void beforeStop(Turn turn, GroupName name, NodeName node) {
+        var state = turn.state();
+        var group = turn.group(name);
+        if (!CopyStates.keepsLastWrites(state, group) || !hasRunningData(state, group, node)) {
+            return;
+        }
+        var replication = group.replication();
+        var term = replication.term();
+        var copy = replication.copy(node);
+        if (CopyStates.isIn(state, group, node, CopyReport.Phase.PRIMARY) && copy.isInSync() && copy.isPersistent()) {
+            turn.put(group.withReplication(replication
+                    .withTerm(term.withEnd(Optional.of(FinalPosition.unknown(term.number(), copy.persistence()))))));
+        } else if (!copy.isPersistent() && replication.copies().keySet().stream()
+                .noneMatch(other -> !other.equals(node) && hasRunningData(state, group, other))) {
+            CopyRules.event(turn, Event.Severity.WARNING, EventCode.LAST_COPY_STOPS, group, node,
+                    MessageCode.LAST_COPY_STOPS);
+        }
+    }
+
+    private static boolean hasRunningData(State state, Group group, NodeName node) {
+        return CopyStates.isIn(state, group, node, CopyReport.Phase.PRIMARY)
+                || CopyStates.isIn(state, group, node, CopyReport.Phase.STANDBY);
+    }
+
+    /// After a failure the group may lose writes, and must not wait for its former primary.
     private static boolean isPlanned(Turn turn, Group group, NodeName former) {
         var operation = Operations.running(turn, group);
         var cause = operation.map(Operation::cause).orElse(Operation.Cause.REQUESTED);
@@ -60,17 +87,21 @@ final class SwitchoverRules {
         boolean preference = cause == Operation.Cause.REQUIREMENT_FAILED
                 && Verdicts.of(turn.state(), turn.state().nodes().get(former), group.name(), group.spec()).findings()
                         .stream().noneMatch(finding -> finding.rule() == Finding.Rule.REQUIREMENT_FAILED);
-        return group.desired() == Group.Desired.ONLINE && (cause.isPlanned() || preference || expiry);
+        return cause.isPlanned() || preference || expiry;
     }
 
     /// Empty if the former primary has lost its last writes. A restarted copy may know its offset but not its term.
     private static Optional<FinalPosition> confirmed(FinalPosition end, CopyReport.Offer offer) {
         long term = end.position().term();
         boolean complete = end.persistence() == FinalPosition.Persistence.ALWAYS;
-        if (!end.isKnown() && (!complete || offer.position().term() == term)) {
-            return Optional.of(new FinalPosition(new CopyPosition(term, offer.position().offset()), end.persistence()));
+        if (!end.isKnown()) {
+            // Only a durable log proves that the offer has all that the server had.
+            return Optional.of(complete && offer.position().term() == term
+                    ? new FinalPosition(offer.position(), end.persistence())
+                    : end);
         }
-        return Optional.of(end).filter(_ -> complete || offer.position().offset() >= end.position().offset());
+        return Optional.of(end).filter(_ -> complete || end.isReachedBy(offer)
+                || (offer.position().term() == 0 && offer.position().offset() >= end.position().offset()));
     }
 
     /// Whether this drain has moved the group once already. Each repetition would be another outage.

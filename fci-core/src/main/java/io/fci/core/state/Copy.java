@@ -9,9 +9,9 @@ import java.util.Optional;
 /// @param discard the data ID that an operator has ordered to be replaced
 /// @param reportedAt cluster time
 public record Copy(Membership membership, String dataId, Optional<Message> reason, Optional<String> discard,
-        Optional<CopyReport> report, long reportedAt) {
+        Optional<CopyReport> report, long reportedAt, Standing standing) {
     public static final Copy NONE = new Copy(Membership.NONE, "", Optional.empty(), Optional.empty(),
-            Optional.empty(), 0);
+            Optional.empty(), 0, Standing.UNCONFIRMED);
 
     /// The names are stored.
     public enum Membership {
@@ -37,19 +37,32 @@ public record Copy(Membership membership, String dataId, Optional<Message> reaso
     }
 
     public Copy as(Membership next, String id) {
-        return new Copy(next, id, Optional.empty(), discard, report, reportedAt);
+        return new Copy(next, id, Optional.empty(), discard, report, reportedAt, standing);
     }
 
     public Copy dropped(Message why) {
-        return new Copy(Membership.NONE, "", Optional.of(why), discard, report, reportedAt);
+        return new Copy(Membership.NONE, "", Optional.of(why), discard, report, reportedAt, standing);
     }
 
     public Copy withDiscard(Optional<String> id) {
-        return new Copy(membership, dataId, reason, id, report, reportedAt);
+        return new Copy(membership, dataId, reason, id, report, reportedAt, standing);
     }
 
     public Copy withReport(CopyReport next, long now) {
         return new Copy(membership, dataId, reason, discard.filter(id -> next.dataId().isEmpty() || next.dataId()
-                .equals(id)), Optional.of(next), now);
+                .equals(id)), Optional.of(next), now, standing);
+    }
+
+    public Copy with(Standing next) {
+        return new Copy(membership, dataId, reason, discard, report, reportedAt, next);
+    }
+
+    /// A copy that has not said otherwise may have saved its data.
+    public FinalPosition.Persistence persistence() {
+        return report.flatMap(each -> each.details().facts().persistence()).orElse(FinalPosition.Persistence.AT_STOP);
+    }
+
+    public boolean isPersistent() {
+        return persistence() != FinalPosition.Persistence.NONE;
     }
 }

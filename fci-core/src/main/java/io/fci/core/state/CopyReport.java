@@ -22,7 +22,7 @@ public record CopyReport(long epoch, int attempt, String run, Phase phase, Strin
     /// The result of a synced write to the copy's data volume. The names are stored.
     public enum Volume {
         /// Also of a copy that has no probe.
-        WORKS, STALLED, FAILS
+        WORKS, STALLED, FAILS, FULL
     }
 
     /// @param highestTerm that the copy has heard of; after a recovery it may exceed the term in the log
@@ -36,15 +36,31 @@ public record CopyReport(long epoch, int attempt, String run, Phase phase, Strin
     /// @param catchingUp a standby does not stream from the primary
     /// @param end of the last term in which this process was an asynchronous primary; unknown until its demotion
     public record Details(int port, long backlogBytes, boolean commitsWait, String configuration, String note,
-            boolean catchingUp, Optional<FinalPosition> end, Volume volume) {
+            boolean catchingUp, Optional<FinalPosition> end, Volume volume, CopyFacts facts) {
         public static final Details NONE = new Details(0, 0, false, "", "");
 
         public Details(int port, long backlogBytes, boolean commitsWait, String configuration, String note) {
-            this(port, backlogBytes, commitsWait, configuration, note, false, Optional.empty(), Volume.WORKS);
+            this(port, backlogBytes, commitsWait, configuration, note, false, Optional.empty(), Volume.WORKS,
+                    CopyFacts.NONE);
         }
 
         public Details with(Volume next) {
-            return new Details(port, backlogBytes, commitsWait, configuration, note, catchingUp, end, next);
+            return new Details(port, backlogBytes, commitsWait, configuration, note, catchingUp, end, next, facts);
+        }
+
+        public Details with(CopyFacts next) {
+            return new Details(port, backlogBytes, commitsWait, configuration, note, catchingUp, end, volume, next);
+        }
+
+        /// Whether the server is alive, but its host cannot take more data.
+        public boolean cannotStore() {
+            return facts.has(CopyFacts.Fault.CANNOT_STORE) || ((volume == Volume.FAILS || volume == Volume.FULL)
+                    && !facts.persistence().equals(Optional.of(FinalPosition.Persistence.NONE)));
+        }
+
+        /// Whether it would be a worse primary than a copy that works.
+        public boolean isImpaired() {
+            return volume == Volume.STALLED || cannotStore();
         }
     }
 }

@@ -208,15 +208,24 @@ public enum EventCode {
     COPY_JOINING,
     /// A copy has every commit. Severity: info.
     COPY_IN_SYNC,
-    /// Commits no longer wait for a copy. Severity: info; warning if it was too slow.
+    /// An asynchronous standby has caught up, and may take over. Severity: info.
+    COPY_CAUGHT_UP,
+    /// Commits no longer wait for a copy, or an asynchronous one is 10 s behind. Severity: info; warning if it was too
+    /// slow.
     COPY_DROPPED,
+    /// A copy may have writes that the new primary lacks, and stays untouched until `fci rebuild`. Severity: warning.
+    COPY_KEPT,
+    /// A copy's volume or server has a fault that a restart would not repair. Severity: warning.
+    COPY_IMPAIRED,
+    /// A request stops the last running copy of a group without persistence. Severity: warning.
+    LAST_COPY_STOPS,
     /// A [copy](replication.md) has become the primary. Severity: info.
     COPY_PROMOTED,
     /// A copy is rewound or cloned. Severity: info; warning if an operator ordered it.
     COPY_REBUILDING,
     /// Somebody changed the set in the server, so all standbys are confirmed again. Severity: warning.
     COPIES_UNCONFIRMED,
-    /// A timeline was skipped. Take a new base backup if you archive WAL. Severity: warning.
+    /// A driver of 0.3.0 skipped a timeline. Take a new base backup if you archive WAL. Severity: warning.
     TERM_SKIPPED,
     /// A primary has prepared its [planned stop](replication.md#postgresql). The outage counts from here. Severity:
     /// info.

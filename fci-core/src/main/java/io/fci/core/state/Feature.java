@@ -153,7 +153,7 @@ public enum Feature {
     /// Bringing a group online lifts the blocks that work outside the lease has put on its copies.
     UNBLOCKED_COPIES(5),
     /// A working asynchronous primary is not moved to a copy that does not stream, and its successor in a planned
-    /// change must have reached its [FinalPosition].
+    /// change must have reached its [FinalPosition]. After a failure, the [Standing] of each copy decides.
     LOSSLESS_SWITCHOVERS(5),
     /// The last standby of an asynchronous group is not rebuilt while another one is.
     ONE_STANDBY_KEEPS_ITS_DATA(5),
@@ -167,7 +167,13 @@ public enum Feature {
     /// Copies report the state of their data volume, and a stalled one is replaced only if others could do better.
     VOLUME_PROBES(5),
     /// A self-fence has a [LossReason] of its own.
-    SELF_FENCE_REASON(5);
+    SELF_FENCE_REASON(5),
+    /// Copies report [CopyFacts], and a primary that cannot store data moves if other copies can.
+    COPY_FACTS(5),
+    /// A new group checks what its [Adoption] would lose.
+    CHECKED_ADOPTIONS(5),
+    /// An update that restarts the copies of replicated data has an operation.
+    ROLLOUT_OPERATIONS(5);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -78,6 +78,11 @@ public record Replicated(Engine engine, Policy policy) implements ResourceKind {
         }
     }
 
+    /// Whether the user's own program controls the server.
+    public boolean hasDriverProgram() {
+        return engine instanceof Driven driven && !driven.driver().equals(Driven.REDIS);
+    }
+
     @Override
     public String type() {
         return engine instanceof Postgresql ? "postgresql" : "replicated";

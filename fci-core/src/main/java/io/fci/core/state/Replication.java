@@ -2,6 +2,7 @@ package io.fci.core.state;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -9,9 +10,12 @@ import java.util.TreeMap;
 ///
 /// @param version the revision of the last change of the set or the owner; 0 until the data has been adopted
 /// @param secret with which the copies authenticate to each other; no API shows it
-public record Replication(SortedMap<NodeName, Copy> copies, long version, Term term, Secret secret) {
+/// @param adoption present until a group whose adoption is checked has adopted its data
+/// @param rollout the operation of the last update that restarts copies. The group's own operation changes meanwhile
+public record Replication(SortedMap<NodeName, Copy> copies, long version, Term term, Secret secret,
+        Optional<Adoption> adoption, OptionalLong rollout) {
     public static final Replication NONE = new Replication(Sorted.empty(), 0,
-            Term.of(0, ""), Secret.NONE);
+            Term.of(0, ""), Secret.NONE, Optional.empty(), OptionalLong.empty());
 
     public Replication {
         copies = Sorted.copyOf(copies);
@@ -81,18 +85,26 @@ public record Replication(SortedMap<NodeName, Copy> copies, long version, Term t
 
     public Replication with(NodeName node, Copy copy) {
         return new Replication(copy.equals(Copy.NONE) ? Sorted.without(copies, node) : Sorted.with(copies, node, copy),
-                version, term, secret);
+                version, term, secret, adoption, rollout);
     }
 
     public Replication withVersion(long revision) {
-        return new Replication(copies, revision, term, secret);
+        return new Replication(copies, revision, term, secret, adoption, rollout);
     }
 
     public Replication withTerm(Term next) {
-        return new Replication(copies, version, next, secret);
+        return new Replication(copies, version, next, secret, adoption, rollout);
     }
 
     public Replication withSecret(Secret next) {
-        return new Replication(copies, version, term, next);
+        return new Replication(copies, version, term, next, adoption, rollout);
+    }
+
+    public Replication withAdoption(Optional<Adoption> next) {
+        return new Replication(copies, version, term, secret, next, rollout);
+    }
+
+    public Replication withRollout(OptionalLong operation) {
+        return new Replication(copies, version, term, secret, adoption, operation);
     }
 }

@@ -1,6 +1,7 @@
 package io.fci.core.status;
 
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
@@ -29,9 +30,24 @@ public final class CopyStates {
                 && policy(group).asynchronous();
     }
 
-    /// Whether it is an asynchronous standby that does not stream from the primary.
+    /// Whether it is an asynchronous standby that does not stream from the primary, or is not known to be close to it.
     public static boolean isCatchingUp(State state, Group group, NodeName node) {
-        return report(state, group, node).filter(report -> report.details().catchingUp()).isPresent();
+        var copy = group.replication().copy(node);
+        boolean unconfirmed = keepsLastWrites(state, group) && !copy.standing().isIntact() && !copy.isKept()
+                && group.owner().filter(owner -> !owner.node().equals(node)).isPresent();
+        return report(state, group, node).filter(report -> report.details().catchingUp()
+                || (unconfirmed && report.phase() == CopyReport.Phase.STANDBY)).isPresent();
+    }
+
+    public static Optional<CopyReport.Offer> offer(State state, Group group, NodeName node) {
+        return report(state, group, node).flatMap(CopyReport::offer);
+    }
+
+    /// Whether it is a standby that read addresses may follow.
+    public static boolean servesReads(State state, Group group, NodeName node) {
+        return isCurrentStandby(state, group, node)
+                && (!keepsLastWrites(state, group) || group.replication().copy(node).standing().isRecent())
+                && !report(state, group, node).orElseThrow().details().facts().has(CopyFacts.Fault.ADMITS_NO_CLIENTS);
     }
 
     /// The node whose copy may still act as the primary, although the group has no owner.
@@ -62,6 +78,10 @@ public final class CopyStates {
     public static boolean isStalled(State state, Group group, NodeName node) {
         return report(state, group, node).filter(report -> report.details().volume() == CopyReport.Volume.STALLED)
                 .isPresent();
+    }
+
+    public static boolean isImpaired(State state, Group group, NodeName node) {
+        return report(state, group, node).filter(report -> report.details().isImpaired()).isPresent();
     }
 
     private static boolean isAbout(CopyReport report, Group child) {

@@ -58,7 +58,7 @@ public final class Wording {
             case COPY_ASYNCHRONOUS -> "replication is asynchronous";
             case COPY_AFTER_RECOVERY -> "the cluster was recovered, and its record of the copies may be outdated";
             case HAS_NO_COPY -> "has no copy of the data yet";
-            case HAS_KEPT_COPY -> "keeps its data from before the accepted loss";
+            case HAS_KEPT_COPY -> "keeps its data from before a possible loss";
             case HAS_JOINING_COPY -> "has a copy that is still catching up";
             case HAS_DROPPED_COPY -> "has a copy that may lack commits: it was dropped because {0}";
             case HAS_LOST_COPY -> "no longer has the data that was in sync";
@@ -102,6 +102,33 @@ public final class Wording {
                     + " copies are kept until they are rebuilt";
             case COPY_NEEDED -> "the copy of {0} is needed: commits wait for {1} copies, and too few others are"
                     + " running";
+            case COPY_CAUGHT_UP -> "the copy of {0} on {1} has caught up";
+            case COPY_BEHIND -> "it was {0} behind";
+            case COPY_KEPT -> "the copy of {0} on {1} may have writes that the one on {2} lacks, and is kept until it"
+                    + " is rebuilt";
+            case LAST_COPY_STOPS -> "the last running copy of {0} stops on {1}, and loses its data: it has no"
+                    + " persistence";
+            case UPDATE_NEEDS_MOVE -> "the primary on {0} has no persistence, so it is updated only after a move: {1}";
+            case COPY_NOT_READY -> "the updated copy on {0} has not caught up within {1}";
+            case COPY_IMPAIRED -> "the copy of {0} on {1} is impaired: {2}";
+            case HAS_FULL_COPY -> "has a copy that cannot store more data";
+            case VOLUME_STALLED -> "its data volume does not respond";
+            case VOLUME_FAILS -> "its data volume refuses writes";
+            case VOLUME_FULL -> "its data volume is full";
+            case REFUSES_FCI -> "its server refuses FCI's requests";
+            case REFUSES_WRITES -> "its server refuses writes";
+            case CANNOT_STORE -> "its server cannot write to its disk";
+            case ARCHIVE_FAILS -> "its WAL is not being archived";
+            case ARCHIVE_GAP -> "the WAL archive has a gap";
+            case STRANDED_SLOT -> "it is a standby with a replication slot that is not FCI's";
+            case NOT_CLONEABLE -> "no copy can be cloned from it";
+            case ADMITS_NO_CLIENTS -> "its server admits no client, probably until a transaction with many savepoints"
+                    + " ends";
+            case SOURCE_MAY_BE_STALE -> "may lack data that a former group has left on {0}; delete this group, and"
+                    + " create it with data_from on the newest copy, or with --accept-data-loss";
+            case SOURCE_AWAITS_HOSTS -> "waits until its data is compared with that on {0}";
+            case SOURCE_UNCOMPARED -> "has the data of a former group, and {0} may have newer data; start the copy"
+                    + " there, or delete this group and create it with --accept-data-loss";
 
             // Settings, suspensions and the reasons of lost leases
             case SETTING_CHANGED -> "setting {0} changed from {1} ms to {2} ms";

@@ -15,6 +15,7 @@ import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
 import io.fci.core.state.CopyReport.Volume;
+import io.fci.core.state.LossReason;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Replication;
@@ -91,6 +92,15 @@ class StalledVolumeTest {
         assertThat(problems()).containsExactly(asynchronous ? ProblemCode.COPY_INCOMPLETE : ProblemCode.COMMITS_WAIT);
         stall(1);
         assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void theStallOfANodeWithoutADaemonMayBeOver() {
+        create(OptionalInt.empty(), false);
+        stall(1, A, B, C);
+        cluster.apply(new Command.ReportUnattended(A, cluster.state.nodes().get(A).life().last(),
+                LossReason.DAEMON_FAILED, ""));
+        assertThat(problems()).doesNotContain(ProblemCode.COMMITS_WAIT).contains(ProblemCode.GROUP_UNMONITORED);
     }
 
     @Test

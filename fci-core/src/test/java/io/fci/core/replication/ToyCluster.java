@@ -133,7 +133,7 @@ final class ToyCluster {
 
     void crash(NodeName node) {
         hosts.get(node).powered = false;
-        hosts.get(node).copy.running = false;
+        hosts.get(node).copy.stop(false);
         declareLost(node);
     }
 
@@ -202,6 +202,15 @@ final class ToyCluster {
 
     void awaitComplete() {
         runUntil("all copies are in sync", () -> isComplete(DB));
+    }
+
+    /// Rebuilds the kept copies, as an operator would.
+    void awaitCompleteOrKept() {
+        runUntil("all copies are in sync", () -> {
+            hosts.keySet().stream().filter(node -> db().replication().copy(node).isKept())
+                    .forEach(node -> apply(new Command.RebuildCopy(DB, node)));
+            return isComplete(DB);
+        });
     }
 
     /// Writes on the owner; returns whether that commit has returned after five seconds.

@@ -1,10 +1,13 @@
 package io.fci.core.replication;
 
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.FinalPosition.Persistence;
+import io.fci.core.state.FormerData;
+import io.fci.core.state.Sorted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +41,15 @@ final class ToyCopy {
     boolean refusesConnections;
     /// It reports a rewind whose attempts fail.
     boolean rewindFails;
+    /// Empty: it keeps every write, and does not say so, like a driver of 0.3.0.
+    Optional<Persistence> persistence = Optional.empty();
+    /// It stays connected, but receives nothing.
+    boolean lags;
+    /// For how many steps it still loads its data.
+    int loading;
+    CopyReport.Volume volume = CopyReport.Volume.WORKS;
+    Optional<FormerData> former = Optional.empty();
+    private List<Long> saved = List.of();
     private final Flaw flaw;
     private final LongSupplier unique;
     private final SortedMap<String, Long> flushed = new TreeMap<>();
@@ -69,6 +81,23 @@ final class ToyCopy {
         flushed.clear();
     }
 
+    void save() {
+        saved = persistence.equals(Optional.of(Persistence.NONE)) ? List.of() : List.copyOf(writes);
+    }
+
+    /// Leaves what its next start would load.
+    void stop(boolean saves) {
+        if (running && saves) {
+            save();
+        }
+        if (running && persistence.filter(each -> each != Persistence.ALWAYS).isPresent()) {
+            writes.clear();
+            writes.addAll(saved);
+            term = -writes.stream().mapToLong(write -> Math.min(write, 0)).min().orElse(0);
+        }
+        running = false;
+    }
+
     void wipe() {
         writes.clear();
         dataId = flaw == Flaw.KEEPS_ITS_ID_WHEN_WIPED ? dataId : "";
@@ -80,11 +109,16 @@ final class ToyCopy {
 
     /// @param hosts the copies that it can reach
     void step(CopyGoal goal, Function<String, Optional<ToyCopy>> hosts) {
+        if (loading > 0) {
+            loading--;
+            return;
+        }
         var order = Optional.of(goal.task()).filter(CopyGoal.Lead.class::isInstance).map(CopyGoal.Lead.class::cast)
                 .filter(each -> each.run().equals(run) && each.dataId().equals(dataId));
         if (lead.isPresent() ? order.isEmpty() : run.equals(goal.retiredRun())) {
             var last = lead.isPresent()
-                    ? Optional.of(new FinalPosition(new CopyPosition(term, writes.size()), Persistence.AT_STOP))
+                    ? Optional.of(new FinalPosition(new CopyPosition(term, writes.size()),
+                            persistence.orElse(Persistence.AT_STOP)))
                     : end;
             start();
             end = last;
@@ -109,7 +143,7 @@ final class ToyCopy {
             upstream = upstream.filter(_ -> flaw == Flaw.KEEPS_ITS_UPSTREAM_WHEN_PROMOTED);
             phase = Phase.PRIMARY;
             term = order.term();
-            end = Optional.of(FinalPosition.unknown(term, Persistence.AT_STOP));
+            end = Optional.of(FinalPosition.unknown(term, persistence.orElse(Persistence.AT_STOP)));
             fork = writes.size();
             committed = fork;
             writes.add(-term);
@@ -126,6 +160,7 @@ final class ToyCopy {
             writes.addAll(primary.writes);
             dataId = "data" + unique.getAsLong();
             term = next.term();
+            save();
             start();
         } else if (dataId.isEmpty() || dataId.equals(goal.discard()) || writes.size() > primary.writes.size()
                 || !writes.equals(primary.writes.subList(0, writes.size()))) {
@@ -142,7 +177,7 @@ final class ToyCopy {
     void stream(Function<String, Optional<ToyCopy>> hosts) {
         upstream.flatMap(from -> hosts.apply(from.host()).filter(primary -> primary.isPrimary(from.epoch())))
                 .ifPresent(primary -> {
-            if (lead.isEmpty() && writes.size() < primary.writes.size()) {
+            if (lead.isEmpty() && !lags && writes.size() < primary.writes.size()) {
                 writes.add(primary.writes.get(writes.size()));
                 term = Math.max(term, -writes.getLast());
             }
@@ -175,6 +210,10 @@ final class ToyCopy {
         flushed.forEach((id, offset) -> followers.put(id, new CopyStatus.Follower(offset, offset)));
         boolean sealed = phase == Phase.STANDBY && (upstream.isEmpty()
                 || flaw == Flaw.KEEPS_ITS_UPSTREAM_WHEN_PROMOTED);
+        if (loading > 0) {
+            return new CopyStatus(run, Phase.STARTING, "", CopyPosition.UNKNOWN, Optional.empty(), "",
+                    CopyReport.Details.NONE, Optional.empty());
+        }
         if (rewindFails) {
             return new CopyStatus(run, Phase.REWINDING, dataId, position, Optional.empty(), "",
                     new CopyReport.Details(0, 0, false, "", "connection refused"), Optional.empty());
@@ -182,7 +221,8 @@ final class ToyCopy {
         return new CopyStatus(run, phase, dataId, position, Optional.of(new CopyReport.Offer(position, term))
                 .filter(_ -> sealed), "",
                 new CopyReport.Details(0, 0, lead.isPresent() && committed < writes.size(), "", "", false, end,
-                        CopyReport.Volume.WORKS),
+                        volume,
+                        new CopyFacts(persistence, Sorted.emptySet(), "", former.filter(_ -> dataId.isEmpty()))),
                 lead.map(each -> new CopyStatus.Primary(each.epoch(), new CopyPosition(term - 1, fork), claimedVersion,
                         committed > fork, false, true, followers)));
     }

@@ -28,6 +28,8 @@ final class ToyHost {
     State known;
     boolean powered = true;
     boolean cutOff;
+    /// Its copy fails at every start.
+    boolean exitsAtOnce;
     /// The programs that exit as soon as they are started.
     final Set<String> broken = new TreeSet<>();
     private final Consumer<Command> log;
@@ -48,7 +50,7 @@ final class ToyHost {
     void joined(State state) {
         known = state;
         incarnation = state.nodes().get(name).life().last();
-        copy.running = false;
+        copy.stop(false);
     }
 
     boolean isCurrent(State state) {
@@ -115,13 +117,15 @@ final class ToyHost {
         var resource = group.spec().resources().getFirst();
         var state = group.resource(resource.name());
         if (owner.intent() instanceof Ownership.Intent.Stop) {
-            copy.running &= !isCopy;
+            stopIf(isCopy);
             log.accept(new Command.Released(name, incarnation, group.name(), owner.epoch()));
         } else if (state.abandoned()) {
-            copy.running &= !isCopy;
+            stopIf(isCopy);
         } else if (isCopy && !start.equals(List.of(owner.epoch(), (long) state.attempt()))) {
             start = List.of(owner.epoch(), (long) state.attempt());
+            copy.stop(true);
             copy.start();
+            stopIf(exitsAtOnce);
             goal = Optional.empty();
             restartDaemon(now);
         } else if (isCopy
@@ -130,6 +134,12 @@ final class ToyHost {
             report(group, resource.name(), new Command.Report.Failed("it has exited"));
         } else if (state.phase() != ResourceState.Phase.ONLINE) {
             report(group, resource.name(), new Command.Report.Online());
+        }
+    }
+
+    private void stopIf(boolean isCopy) {
+        if (isCopy) {
+            copy.stop(true);
         }
     }
 

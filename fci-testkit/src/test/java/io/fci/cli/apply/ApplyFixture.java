@@ -55,7 +55,8 @@ final class ApplyFixture implements AutoCloseable {
     /// Prunes the groups that have the label `managed`.
     GroupApplier applier(String yaml, Format format) {
         output.getBuffer().setLength(0);
-        return new GroupApplier(client, read(yaml), Optional.of("managed"), new PlanPrinter(terminal, format, false));
+        return new GroupApplier(client, read(yaml), Optional.of("managed"), _ -> {},
+                new PlanPrinter(terminal, format, false));
     }
 
     /// @return standard output and standard error

@@ -22,6 +22,8 @@ import io.fci.api.validation.SiteChecks;
 import io.fci.api.validation.Validation;
 import io.fci.core.command.Command;
 import io.fci.core.state.Access.Role;
+import io.fci.core.state.Adoption;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Footprint;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -189,7 +191,7 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
         answers.unary(caller, () -> {
             var name = ApiNames.group("group.name", request.getGroup().getName());
             var warnings = new AtomicReference<List<Notice>>(List.of());
-            var done = mutations.run(request, attempt -> create(attempt, name, request.getGroup(), warnings));
+            var done = mutations.run(request, attempt -> create(attempt, name, request, warnings));
             var response = CreateGroupResponse.newBuilder()
                     .setHeader(consensus.header(done.revision()))
                     .setGroup(WrittenObject.created(done, name));
@@ -203,21 +205,27 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
         });
     }
 
-    private Done create(Mutations.Attempt attempt, GroupName name, io.fci.v1.Group group,
+    private Done create(Mutations.Attempt attempt, GroupName name, CreateGroupRequest request,
             AtomicReference<List<Notice>> warnings) {
+        var group = request.getGroup();
+        var accepted = new Adoption(request.getDiscardUnlogged(), request.getAcceptDataLoss());
         var desired = reader.desired("group.spec.desired_state", group.getSpec()).orElse(Group.Desired.ONLINE);
         var command = new Command.CreateGroup(name, reader.spec("group.spec", group.getSpec()),
                 reader.labels("group.labels", group), desired);
         return limits.admit(consensus.journal().state(), name, Footprint.of(command.spec(), command.labels()), () -> {
             site.require(command.spec(), Optional.empty(), desired);
             if (consensus.journal().state().group(name).isEmpty()) {
-                site.copies().requireLayouts(consensus.journal().state(), name, command.spec());
+                site.copies().requireLayouts(consensus.journal().state(), name, command.spec(), accepted);
             }
             if (desired == Group.Desired.OFFLINE) {
                 warnings.set(site.wire().warnings(command.spec()));
             }
             var lacks = site.nodes().lacks(consensus.journal().state(), name, command.spec());
-            return attempt.submit(command.withLacks(lacks), Optional.empty());
+            // Below that level nothing is checked after this request.
+            boolean stored = command.spec().role().isPresent()
+                    && Feature.CHECKED_ADOPTIONS.isIn(consensus.journal().state());
+            return attempt.submit(command.withLacks(lacks).with(stored ? accepted : Adoption.LOSSLESS),
+                    Optional.empty());
         });
     }
 

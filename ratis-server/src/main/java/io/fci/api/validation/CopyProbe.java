@@ -2,6 +2,7 @@ package io.fci.api.validation;
 
 import io.fci.api.call.Statuses;
 import io.fci.core.replication.CopyLag;
+import io.fci.core.state.Adoption;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
@@ -16,16 +17,18 @@ import java.util.function.BiFunction;
 ///
 /// @param lags of the standbys that are known to be connected
 public record CopyProbe(BiFunction<State, Group, Map<NodeName, CopyLag>> lags, Layouts layouts) {
-    public static final CopyProbe NONE = new CopyProbe((_, _) -> Map.of(), (_, _, _) -> List.of());
+    public static final CopyProbe NONE = new CopyProbe((_, _) -> Map.of(), (_, _, _, _) -> List.of());
     public static final String FIELD = "spec.resources";
 
     public interface Layouts {
         /// Why nodes cannot have the copies that the specification would give them.
-        List<String> objections(State state, GroupName name, GroupSpec spec);
+        ///
+        /// @param accepted by the request, if the group is new
+        List<String> objections(State state, GroupName name, GroupSpec spec, Adoption accepted);
     }
 
-    public void requireLayouts(State state, GroupName name, GroupSpec spec) {
-        var objections = layouts.objections(state, name, spec);
+    public void requireLayouts(State state, GroupName name, GroupSpec spec, Adoption accepted) {
+        var objections = layouts.objections(state, name, spec, accepted);
         if (!objections.isEmpty()) {
             throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, String.join("; ", objections), "field", FIELD);
         }

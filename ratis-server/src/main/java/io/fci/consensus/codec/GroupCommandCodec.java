@@ -6,9 +6,11 @@ import static io.fci.consensus.codec.SpecCodec.RESOURCE;
 
 import io.fci.core.command.Command;
 import io.fci.core.command.UpdateMask;
+import io.fci.core.state.Adoption;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceName;
+import io.fci.proto.journal.CopiesProto;
 import io.fci.proto.journal.EntryProto;
 import java.util.TreeSet;
 
@@ -17,7 +19,11 @@ final class GroupCommandCodec {
     private GroupCommandCodec() {}
 
     static EntryProto.CreateGroup encode(Command.CreateGroup c) {
-        return EntryProto.CreateGroup.newBuilder()
+        var out = EntryProto.CreateGroup.newBuilder();
+        if (!c.adoption().equals(Adoption.LOSSLESS)) {
+            out.setAdoption(ReplicationCodec.encode(c.adoption()));
+        }
+        return out
                 .setGroup(c.group().value())
                 .setSpec(SpecCodec.encode(c.spec()))
                 .addAllLabels(SpecCodec.encode(c.labels()))
@@ -31,7 +37,10 @@ final class GroupCommandCodec {
         return new Command.CreateGroup(group(in.getGroup(), at),
                 at.required("spec", in.hasSpec(), in.getSpec(), SpecCodec::decode),
                 SpecCodec.labels("labels", in.getLabelsList(), at),
-                SpecCodec.decode(in.getDesired(), in.getDesiredValue(), at), LackCodec.byNode(in.getLacksList(), at));
+                SpecCodec.decode(in.getDesired(), in.getDesiredValue(), at), LackCodec.byNode(in.getLacksList(), at),
+                at.<CopiesProto.Adoption, Adoption>optional("adoption", in.hasAdoption(), in.getAdoption(),
+                        ReplicationCodec::decode)
+                        .orElse(Adoption.LOSSLESS));
     }
 
     static EntryProto.UpdateGroup encode(Command.UpdateGroup update) {

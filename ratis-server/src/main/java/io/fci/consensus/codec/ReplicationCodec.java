@@ -4,15 +4,19 @@ import static io.fci.consensus.codec.SpecCodec.GROUP;
 import static io.fci.consensus.codec.SpecCodec.NODE;
 
 import io.fci.core.command.Command;
+import io.fci.core.state.Adoption;
 import io.fci.core.state.Copy;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Replication;
+import io.fci.core.state.Standing;
 import io.fci.proto.journal.CopiesProto;
 import io.fci.proto.journal.StateProto;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The copies of replicated data in the state, and the commands about them.
 final class ReplicationCodec {
@@ -24,12 +28,18 @@ final class ReplicationCodec {
                 .setRun(term.run()).setSecret(replication.secret().value());
         term.fork().map(ReplicationCodec::encode).ifPresent(out::setFork);
         term.end().map(ReplicationCodec::encode).ifPresent(out::setEnd);
+        replication.adoption().map(ReplicationCodec::encode).ifPresent(out::setAdoption);
+        replication.rollout().ifPresent(out::setRollout);
         term.avoid().map(NodeName::value).ifPresent(out::setAvoid);
         replication.copies().forEach((node, copy) -> {
             var each = out.addCopiesBuilder().setNode(node.value()).setMembership(copy.membership().name())
                     .setDataId(copy.dataId()).setReportedAt(copy.reportedAt());
             copy.reason().ifPresent(why -> MessageCodec.encode(why, each::setReason, each::setCodedReason));
             copy.discard().ifPresent(each::setDiscard);
+            if (!copy.standing().equals(Standing.UNCONFIRMED)) {
+                each.getStandingBuilder().setLevel(copy.standing().level().name()).setTerm(copy.standing().term())
+                        .setDataId(copy.standing().dataId());
+            }
             copy.report().map(ReplicationCodec::encode).ifPresent(each::setReport);
         });
         return out.build();
@@ -45,7 +55,9 @@ final class ReplicationCodec {
                         at.optional("fork", in.hasFork(), in.getFork(), ReplicationCodec::decode),
                         at.optional("avoid", in.hasAvoid(), in.getAvoid(), NODE),
                         at.optional("end", in.hasEnd(), in.getEnd(), ReplicationCodec::decode)),
-                new Replication.Secret(in.getSecret()));
+                new Replication.Secret(in.getSecret()),
+                at.optional("adoption", in.hasAdoption(), in.getAdoption(), ReplicationCodec::decode),
+                at.natural("rollout", in.hasRollout(), in.getRollout()));
     }
 
     private static Copy decode(StateProto.Replication.Copy in, At at) {
@@ -55,7 +67,25 @@ final class ReplicationCodec {
                         at.in("coded_reason")),
                 at.optional("discard", in.hasDiscard(), in.getDiscard(), At::text),
                 at.optional("report", in.hasReport(), in.getReport(), ReplicationCodec::decode),
-                at.natural("reported_at", in.getReportedAt()));
+                at.natural("reported_at", in.getReportedAt()),
+                at.optional("standing", in.hasStanding(), in.getStanding(), ReplicationCodec::decode)
+                        .orElse(Standing.UNCONFIRMED));
+    }
+
+    private static Standing decode(StateProto.Replication.Standing in, At at) {
+        at.known(in);
+        return new Standing(at.in("level").made(() -> Standing.Level.valueOf(in.getLevel())),
+                at.natural("term", in.getTerm()), in.getDataId());
+    }
+
+    static CopiesProto.Adoption encode(Adoption adoption) {
+        return CopiesProto.Adoption.newBuilder().setDiscardUnlogged(adoption.discardUnlogged())
+                .setAcceptDataLoss(adoption.acceptDataLoss()).build();
+    }
+
+    static Adoption decode(CopiesProto.Adoption in, At at) {
+        at.known(in);
+        return new Adoption(in.getDiscardUnlogged(), in.getAcceptDataLoss());
     }
 
     static CopiesProto.ChangeCopies encode(Command.OfCopies command) {
@@ -70,6 +100,7 @@ final class ReplicationCodec {
                 c.members().forEach((node, id) -> set.addMembersBuilder().setKey(node.value()).setValue(id));
             }
             case Command.ConfirmCopy c -> out.setConfirm(c.version());
+            case Command.SetMember c -> c.run().ifPresent(out.getMemberBuilder().setVersion(c.version())::setRun);
             case Command.PrimaryPrepared c -> out.setPrepared(c.epoch());
             case Command.AcceptDataLoss c -> c.generation().ifPresent(out.getAcceptDataLossBuilder()::setGeneration);
             case Command.RebuildCopy _ -> out.setRebuild(CopiesProto.ChangeCopies.Rebuild.getDefaultInstance());
@@ -99,6 +130,11 @@ final class ReplicationCodec {
                         set.getReconfirm());
             });
             case CONFIRM -> new Command.ConfirmCopy(group, node, at.natural("confirm", in.getConfirm()));
+            case MEMBER -> at.required("member", true, in.getMember(), (member, place) -> {
+                place.known(member);
+                return new Command.SetMember(group, node, place.natural("version", member.getVersion()),
+                        place.optional("run", member.hasRun(), member.getRun(), At::text));
+            });
             case PREPARED -> new Command.PrimaryPrepared(group, node, at.natural("prepared", in.getPrepared()));
             case ACCEPT_DATA_LOSS -> at.required("accept_data_loss", true, in.getAcceptDataLoss(), (accept, place) -> {
                 place.known(accept);
@@ -124,6 +160,11 @@ final class ReplicationCodec {
         if (details.volume() != CopyReport.Volume.WORKS) {
             out.setVolume(details.volume().name());
         }
+        var facts = details.facts();
+        facts.persistence().map(Enum::name).ifPresent(out::setPersistence);
+        facts.faults().forEach(fault -> out.addFaults(fault.name()));
+        facts.former().map(FormerDataCodec::encode).ifPresent(out::setFormer);
+        out.setRemarks(facts.remarks());
         details.end().map(ReplicationCodec::encode).ifPresent(out::setEnd);
         report.offer().ifPresent(offer -> out.getOfferBuilder().setPosition(encode(offer.position()))
                 .setHighestTerm(offer.highestTerm()));
@@ -141,7 +182,17 @@ final class ReplicationCodec {
                         at.optional("end", in.hasEnd(), in.getEnd(), ReplicationCodec::decode),
                         in.hasVolume()
                                 ? at.in("volume").made(() -> CopyReport.Volume.valueOf(in.getVolume()))
-                                : CopyReport.Volume.WORKS));
+                                : CopyReport.Volume.WORKS,
+                        facts(in, at)));
+    }
+
+    private static CopyFacts facts(CopiesProto.CopyReport in, At at) {
+        return new CopyFacts(
+                at.optional("persistence", in.hasPersistence(), in.getPersistence(),
+                        (name, place) -> place.made(() -> FinalPosition.Persistence.valueOf(name))),
+                at.in("faults").made(
+                        () -> new TreeSet<>(in.getFaultsList().stream().map(CopyFacts.Fault::valueOf).toList())),
+                in.getRemarks(), at.optional("former", in.hasFormer(), in.getFormer(), FormerDataCodec::decode));
     }
 
     private static CopiesProto.FinalPosition encode(FinalPosition end) {
@@ -162,11 +213,11 @@ final class ReplicationCodec {
                 at.natural("highest_term", in.getHighestTerm()));
     }
 
-    private static CopiesProto.CopyPosition encode(CopyPosition position) {
+    static CopiesProto.CopyPosition encode(CopyPosition position) {
         return CopiesProto.CopyPosition.newBuilder().setTerm(position.term()).setOffset(position.offset()).build();
     }
 
-    private static CopyPosition decode(CopiesProto.CopyPosition in, At at) {
+    static CopyPosition decode(CopiesProto.CopyPosition in, At at) {
         at.known(in);
         return new CopyPosition(at.natural("term", in.getTerm()), at.natural("offset", in.getOffset()));
     }

@@ -1,5 +1,6 @@
 package io.fci.node.copy;
 
+import io.fci.consensus.codec.FormerDataCodec;
 import io.fci.copy.wire.CopyWire;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Replicated;
@@ -82,6 +83,8 @@ public final class CopiesService extends NodeCopiesGrpc.NodeCopiesImplBase {
         }
         var facts = CopyWire.layout(exit.said().strip().lines().reduce("", (_, last) -> last));
         facts.settings().forEach((key, value) -> reply.addSettingsBuilder().setKey(key).setValue(value));
-        return reply.setDataBytes(facts.dataBytes()).setFreeBytes(facts.freeBytes()).build();
+        facts.former().map(FormerDataCodec::encode).ifPresent(reply::setFormer);
+        return reply.setDataBytes(facts.dataBytes()).setFreeBytes(facts.freeBytes())
+                .setUnloggedTables(facts.unloggedTables()).build();
     }
 }

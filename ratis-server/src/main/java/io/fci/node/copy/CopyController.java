@@ -50,6 +50,8 @@ public final class CopyController {
     private long pausedNanos;
     /// When the copy was last seen to be no primary without a role.
     private long demotedAt;
+    /// When the present demotion began, or its server last made progress with a save.
+    private long savingAt = Long.MIN_VALUE;
     private Optional<CopyGoal> sent = Optional.empty();
     private Optional<Ending> process = Optional.empty();
 
@@ -89,6 +91,10 @@ public final class CopyController {
 
     Optional<CopyStatus> status() {
         return supervisor.status().filter(_ -> connected);
+    }
+
+    boolean isSaving() {
+        return connected && supervisor.isSaving(now());
     }
 
     /// @param ending of a new start of the copy's process; is ended if that hangs
@@ -166,7 +172,7 @@ public final class CopyController {
                         each.resources().firstKey()))
                 .isPresent();
         boolean undemoted = CopyStates.undemoted(state, group).equals(Optional.of(context.self()));
-        demotedAt = undemoted ? demotedAt : now();
+        demotedAt = undemoted && !isSaving() ? demotedAt : now();
         if (child.isPresent() && !undemoted && !maintained && group.holds().maintained().isEmpty()) {
             supervisor.hang(state, group, now()).ifPresent(why -> process.ifPresent(ending -> ending.end(why)));
         }
@@ -247,8 +253,9 @@ public final class CopyController {
                 || group().filter(group -> role.owns(group, epoch) && !supervisor.isDemoted(group)).isEmpty()) {
             return Demotion.DONE;
         }
+        savingAt = isSaving() ? now() : Math.max(savingAt, began);
         if (process.flatMap(Ending::how).isPresent()
-                || now() - began >= (connected ? CopySupervisor.FAILURE_MILLIS : CONNECT_MILLIS)) {
+                || now() - savingAt >= (connected ? CopySupervisor.FAILURE_MILLIS : CONNECT_MILLIS)) {
             process.ifPresent(ending -> ending.end("it could not be demoted"));
             return Demotion.FAILED;
         }

@@ -82,6 +82,10 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
         return controller.status();
     }
 
+    synchronized boolean isSaving() {
+        return controller.isSaving();
+    }
+
     /// @return the socket to which the process connects
     synchronized Path supervise(Ending ending) {
         controller.supervise(ending);

@@ -1,9 +1,15 @@
 package io.fci.node.copy;
 
+import io.fci.consensus.codec.FormerDataCodec;
+import io.fci.copy.wire.LayoutFacts;
 import io.fci.core.Cluster;
+import io.fci.core.placement.AdoptionCheck;
+import io.fci.core.placement.Verdicts;
 import io.fci.core.replication.CopyLag;
+import io.fci.core.state.Adoption;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Feature;
+import io.fci.core.state.FormerData;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
@@ -55,7 +61,9 @@ public final class CopySurvey implements AutoCloseable {
     }
 
     /// Looks only at the nodes whose copy would be new or different.
-    public List<String> objections(State state, GroupName name, GroupSpec spec) {
+    ///
+    /// @param accepted by the request, if the group is new
+    public List<String> objections(State state, GroupName name, GroupSpec spec, Adoption accepted) {
         var engine = spec.replicated().map(Replicated::engine).filter(Replicated.Postgresql.class::isInstance);
         if (engine.isEmpty() || !Feature.COPIES.isIn(state) || !Cluster.objections(state, name, spec).isEmpty()) {
             return List.of();
@@ -82,7 +90,43 @@ public final class CopySurvey implements AutoCloseable {
         }
         var replies = new TreeMap<NodeName, InspectLayoutReply>();
         asked.forEach((node, reply) -> reply.join().ifPresent(each -> replies.put(node, each)));
-        return objections(replies, source.filter(replies::containsKey));
+        var objections = objections(replies, source.filter(replies::containsKey));
+        if (objections.isEmpty() && stored.isEmpty() && source.filter(replies::containsKey).isPresent()) {
+            var silent = state.nodes().values().stream().filter(node -> node.mayHost(spec)).map(Node::name)
+                    .filter(node -> !replies.containsKey(node)).toList();
+            return losses(source.get(), replies, silent, accepted);
+        }
+        return objections;
+    }
+
+    /// The copies repeat these checks before the adoption.
+    static List<String> losses(NodeName source, Map<NodeName, InspectLayoutReply> replies, List<NodeName> silent,
+            Adoption accepted) {
+        var losses = new ArrayList<String>();
+        if (!accepted.discardUnlogged() && replies.get(source).getUnloggedTables() > 0) {
+            losses.add("on " + source + ", " + LayoutFacts.UNLOGGED);
+        }
+        var others = new TreeMap<NodeName, FormerData>();
+        replies.forEach((node, reply) -> {
+            if (reply.hasFormer()) {
+                others.put(node, FormerDataCodec.read(reply.getFormer()));
+            }
+        });
+        var own = Optional.ofNullable(others.remove(source));
+        var better = AdoptionCheck.better(own, others);
+        var doubts = new ArrayList<String>();
+        if (!better.isEmpty()) {
+            doubts.add("a former group has left data on " + Verdicts.join(better) + " that " + source + " may lack");
+        }
+        if (own.isPresent() && !silent.isEmpty()) {
+            doubts.add(Verdicts.join(silent) + " did not answer, and may have newer data from the group that " + source
+                    + " belonged to");
+        }
+        if (!accepted.acceptDataLoss() && !doubts.isEmpty()) {
+            losses.add(String.join("; ", doubts) + "; set data_from to the newest copy, or give that data up with"
+                    + " --accept-data-loss");
+        }
+        return losses;
     }
 
     private static List<String> objections(Map<NodeName, InspectLayoutReply> replies, Optional<NodeName> source) {

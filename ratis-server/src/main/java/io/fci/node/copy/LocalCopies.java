@@ -87,6 +87,12 @@ public final class LocalCopies implements CopyControl, AutoCloseable {
         }
     }
 
+    @Override
+    public boolean isSaving(GroupClaim claim) {
+        var name = new GroupName(claim.group());
+        return name.isChild() && Optional.ofNullable(keepers.get(name.root())).filter(CopyKeeper::isSaving).isPresent();
+    }
+
     /// Empty unless the group's primary is on this node.
     public Map<NodeName, CopyLag> lags(GroupName name) {
         return context.journal().state().group(name).flatMap(group -> Optional.ofNullable(keepers.get(name))

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.fci.core.command.UpdateMask;
 import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Copy;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Event;
 import io.fci.core.state.Feature;
@@ -16,6 +17,7 @@ import io.fci.core.state.Interruption;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeWarning;
 import io.fci.core.state.RequirementState;
+import io.fci.core.state.Standing;
 import io.fci.core.state.StopReason;
 import io.fci.proto.journal.EntryProto;
 import io.fci.proto.journal.StateProto;
@@ -42,8 +44,12 @@ public final class LogSchema {
     /// The string fields whose decoder refuses a name that it does not know.
     private static final Map<String, List<String>> NAMES = Map.ofEntries(
             names("Conditions.Warning.kind", NodeWarning.Kind.values()),
+            names("CopyReport.faults", CopyFacts.Fault.values()),
+            names("CopyReport.persistence", FinalPosition.Persistence.values()),
             names("CopyReport.phase", CopyReport.Phase.values()),
-            names("CopyReport.volume", new CopyReport.Volume[]{CopyReport.Volume.STALLED, CopyReport.Volume.FAILS}),
+            names("CopyReport.volume",
+                    new CopyReport.Volume[]{CopyReport.Volume.STALLED, CopyReport.Volume.FAILS,
+                            CopyReport.Volume.FULL}),
             names("Dead.reason", LossReason.values()),
             names("EpochState.obstacle", StopReason.values()),
             names("FinalPosition.persistence", FinalPosition.Persistence.values()),
@@ -51,6 +57,7 @@ public final class LogSchema {
             names("GuardStop.stop_reason", StopReason.values()),
             names("NotificationSpec.min_severity", Event.Severity.values()),
             names("Replication.Copy.membership", Copy.Membership.values()),
+            names("Replication.Standing.level", Standing.Level.values()),
             names("ReportSuspension.reason", LossReason.values()),
             names("ReportSuspensionObstacle.obstacle", StopReason.values()),
             names("ReportUnattended.reason", LossReason.values()),

@@ -1,0 +1,108 @@
+package io.fci.copy.postgresql;
+
+import io.fci.copy.driver.DurableFile;
+import io.fci.core.state.CopyPosition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/// What a copy knows to be in the WAL archive. Knowledge only grows, so the copies can merge theirs in any order. The
+/// file is in the data directory, where the other copies can read it, and from where a clone inherits it.
+final class ArchiveLedger {
+    static final String FILE = "fci.archive";
+    /// An expression for the file's text.
+    static final String READ = "coalesce(encode(pg_read_binary_file('" + FILE + "', 0, 200000, true), 'escape'), '')";
+
+    final WalRanges archived = new WalRanges();
+    /// What a primary needs for the archive, and does not have.
+    WalRanges wanted = new WalRanges();
+    /// The timeline on which this copy has been the primary since its last start, or 0.
+    long led;
+    private final Path file;
+    private final String header;
+    private final String leader;
+
+    /// @param group a restored backup has the file of another group
+    ArchiveLedger(Path data, String group, String node) {
+        this.file = data.resolve(FILE);
+        this.header = "group " + group + "\n";
+        this.leader = "led " + node + " ";
+    }
+
+    boolean isKnown() {
+        return !archived.isEmpty();
+    }
+
+    boolean exists() {
+        return !Files.notExists(file);
+    }
+
+    void load() throws IOException {
+        var text = DurableFile.read(file);
+        merge(text);
+        led = text.lines()
+                .filter(line -> text.startsWith(header) && line.matches(Pattern.quote(leader) + "[0-9]{1,18}"))
+                .mapToLong(line -> Long.parseLong(line.substring(leader.length()))).findFirst().orElse(0);
+    }
+
+    /// @return what the copy that wrote the text wants
+    WalRanges merge(String text) {
+        if (!text.startsWith(header)) {
+            return new WalRanges();
+        }
+        archived.addLines("archived", text);
+        return new WalRanges().addLines("wanted", text);
+    }
+
+    /// @param timeline that this copy leads, or 0
+    void store(long timeline) throws IOException {
+        var text = header + archived.lines("archived")
+                + (timeline == 0 ? "" : wanted.lines("wanted") + leader + timeline + "\n");
+        if (isKnown() && !DurableFile.read(file).equals(text)) {
+            DurableFile.write(file, text);
+        }
+        led = timeline;
+    }
+
+    /// Without earlier knowledge, the archive is taken to have all that precedes the server's own queue.
+    void assumeComplete(WalFiles wal, long timeline) throws IOException {
+        var history = wal.history(timeline);
+        var segments = wal.segmentsIn(wal.directory()).stream().filter(history::contains).toList();
+        long queued = segments.stream().filter(segment -> Files.exists(wal.ready(segment)))
+                .mapToLong(WalFiles.Segment::number).min()
+                .orElseGet(
+                        () -> segments.stream().filter(wal::isComplete).mapToLong(segment -> segment.number() + 1).max()
+                                .orElse(segments.stream().mapToLong(WalFiles.Segment::number).min().orElse(0)));
+        history.ranges().forEach(range -> archived.add(range.timeline(), range.from(), Math.min(range.to(), queued)));
+        boolean historyQueued = Files.exists(wal.ready(new WalFiles.Segment(WalFiles.HISTORIES, timeline)));
+        archived.add(WalFiles.HISTORIES, 0, historyQueued ? timeline : timeline + 1);
+    }
+
+    /// For a new primary whose predecessor kept no ledger. It offers all that it has, because any of it may be missing.
+    void assumeCompleteBeforeOwnFiles(WalFiles wal, long timeline) throws IOException {
+        var history = wal.history(timeline);
+        long oldest = wal.segmentsIn(wal.directory()).stream().filter(history::contains)
+                .mapToLong(WalFiles.Segment::number).min().orElse(0);
+        history.ranges().forEach(range -> archived.add(range.timeline(), range.from(), Math.min(range.to(), oldest)));
+        archived.add(WalFiles.HISTORIES, 0,
+                new PgTimelines(wal.directory()).fork(timeline).map(CopyPosition::term).orElse(timeline) + 1);
+    }
+
+    /// Adds what the server has archived as the primary of the timeline. It removes no segment before that.
+    ///
+    /// @return the number of the first segment that it has not archived
+    long addProgress(WalFiles wal, long timeline) throws IOException {
+        long from = wal.history(timeline).ranges().getLast().from();
+        long next = wal.segmentsIn(wal.directory()).stream()
+                .filter(segment -> segment.timeline() == timeline && !archived.contains(segment)
+                        && !Files.exists(wal.done(segment)))
+                .mapToLong(WalFiles.Segment::number).findFirst().orElse(from);
+        archived.add(timeline, from, next);
+        var history = new WalFiles.Segment(WalFiles.HISTORIES, timeline);
+        if (Files.exists(wal.done(history))) {
+            archived.add(history);
+        }
+        return next;
+    }
+}

@@ -1,0 +1,149 @@
+package io.fci.copy.postgresql;
+
+import io.fci.copy.driver.DurableFile;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Keeps the segments that the archive may lack, beside the data directory. They are copies and not links, because the
+/// server and `pg_rewind` write into old files.
+final class ArchiveSpool {
+    /// The spool must not take the space that the server or a rewind needs.
+    private static final int RESERVED_SEGMENTS = 16;
+    private static final int MAX_UNVERIFIED = 16;
+
+    private final PgLayout layout;
+    private final WalFiles wal;
+    private final Path directory;
+
+    ArchiveSpool(PgLayout layout, WalFiles wal) {
+        this.layout = layout;
+        this.wal = wal;
+        this.directory = layout.home().resolve("archive");
+    }
+
+    List<WalFiles.Segment> segments() throws IOException {
+        return wal.segmentsIn(directory);
+    }
+
+    /// Those in the server's directory that are whole and belong to the set.
+    List<WalFiles.Segment> candidates(WalRanges needed) throws IOException {
+        return wal.segmentsIn(wal.directory()).stream().filter(each -> needed.contains(each) && wal.isComplete(each))
+                .toList();
+    }
+
+    /// The same on a primary, for earlier timelines. It has replayed them, even if their status files were never
+    /// written.
+    List<WalFiles.Segment> replayed(WalRanges needed) throws IOException {
+        var found = new ArrayList<WalFiles.Segment>();
+        for (var segment : needed.isEmpty() ? List.<WalFiles.Segment>of() : wal.segmentsIn(wal.directory())) {
+            if (needed.contains(segment) && (wal.isComplete(segment) || wal.isWritten(segment))) {
+                found.add(segment);
+            }
+        }
+        return found;
+    }
+
+    private long maxSegments() throws IOException {
+        return (layout.walLimitMegabytes() << 20) / wal.segmentBytes();
+    }
+
+    Path file(WalFiles.Segment segment) {
+        return directory.resolve(wal.name(segment));
+    }
+
+    /// Stops at `wal_limit`, or before the volume is full. The archive then gets a gap unless another copy has the
+    /// rest.
+    void copy(List<WalFiles.Segment> wanted) throws IOException {
+        var missing = wanted.stream().filter(segment -> Files.notExists(file(segment))).toList();
+        long room = missing.isEmpty() ? 0 : maxSegments() - segments().size();
+        for (var segment : missing) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new InterruptedIOException("cancelled");
+            }
+            if (room-- <= 0 || layout.freeBytes() < wal.segmentBytes()
+                    * Math.max(RESERVED_SEGMENTS, PgArchive.keptSegments(layout, wal))) {
+                return;
+            }
+            copy(segment);
+        }
+    }
+
+    /// Ignores the limits.
+    ///
+    /// @return whether the spool has it
+    boolean copy(WalFiles.Segment segment) throws IOException {
+        var next = create().resolve("new");
+        try {
+            if (Files.notExists(file(segment))) {
+                Files.copy(wal.file(segment), next, StandardCopyOption.REPLACE_EXISTING);
+                DurableFile.sync(next);
+                // The server renames a file before it uses it again.
+                if (Files.exists(wal.file(segment))) {
+                    Files.move(next, file(segment), StandardCopyOption.ATOMIC_MOVE);
+                    DurableFile.sync(directory);
+                }
+            }
+            return Files.exists(file(segment));
+        } catch (NoSuchFileException recycled) {
+            return false;
+        } finally {
+            Files.deleteIfExists(next);
+        }
+    }
+
+    /// Takes segments from a server that does not run, and no longer needs them.
+    void move(List<WalFiles.Segment> segments) throws IOException {
+        for (var segment : segments) {
+            Files.move(wal.file(segment), create().resolve(wal.name(segment)), StandardCopyOption.ATOMIC_MOVE);
+            Files.deleteIfExists(wal.ready(segment));
+            Files.deleteIfExists(wal.done(segment));
+        }
+        if (!segments.isEmpty()) {
+            DurableFile.sync(directory);
+            discard(segments().size() - maxSegments());
+        }
+    }
+
+    /// Gives up the oldest, because the standbys have kept those.
+    void discard(long count) throws IOException {
+        for (var segment : segments().stream().limit(Math.max(0, count)).toList()) {
+            System.err.println("fci-copy: no room to keep " + wal.name(segment) + " for the archive");
+            Files.delete(file(segment));
+        }
+    }
+
+    Path unverified() {
+        return layout.home().resolve("archive-unverified");
+    }
+
+    /// Keeps a segment that is only assumed to be in the archive, for an operator.
+    void keepUnverified(WalFiles.Segment segment) throws IOException {
+        Files.move(file(segment), Files.createDirectories(unverified()).resolve(wal.name(segment)),
+                StandardCopyOption.ATOMIC_MOVE);
+        for (var old : wal.segmentsIn(unverified()).reversed().stream().skip(MAX_UNVERIFIED).toList()) {
+            Files.delete(unverified().resolve(wal.name(old)));
+        }
+    }
+
+    /// Deletes what is archived, and what has diverged.
+    void keepOnly(WalRanges needed) throws IOException {
+        for (var segment : segments()) {
+            if (!needed.contains(segment)) {
+                Files.delete(file(segment));
+            }
+        }
+    }
+
+    private Path create() throws IOException {
+        if (Files.notExists(directory)) {
+            DurableFile.sync(Files.createDirectory(directory).getParent());
+        }
+        return directory;
+    }
+}

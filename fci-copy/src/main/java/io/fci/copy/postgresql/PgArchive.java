@@ -1,0 +1,183 @@
+package io.fci.copy.postgresql;
+
+import io.fci.copy.driver.BackgroundJob;
+import io.fci.copy.driver.CopyFailure;
+import io.fci.copy.driver.CopyObservation;
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyPosition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Keeps the WAL archive continuous through every change of the primary. PostgreSQL archives only what it has written
+/// itself, and a standby recycles what it has received. See [ArchiveRounds].
+///
+/// No failure here may keep the server from starting, or from being promoted or rebuilt.
+final class PgArchive {
+    private final PgLayout layout;
+    private final String node;
+    /// Belongs to the job while that runs.
+    private final ArchiveLedger ledger;
+    /// Empty if the server does not archive.
+    private Optional<WalFiles> wal = Optional.empty();
+    private Optional<BackgroundJob<Void>> job = Optional.empty();
+    private boolean standbysArchive;
+    /// The data was a primary's until now, so its status files are true.
+    private boolean adopted;
+    private int port;
+    private volatile Optional<PgPrimaryAccess> primary = Optional.empty();
+    private volatile Optional<Leading> leading = Optional.empty();
+    private volatile ArchiveRounds.Findings findings = ArchiveRounds.Findings.NONE;
+
+    private record Leading(long term, List<PgPrimaryAccess> peers) {}
+
+    PgArchive(PgLayout layout, String group, String node) {
+        this.layout = layout;
+        this.node = node;
+        this.ledger = new ArchiveLedger(layout.data(), group, node);
+    }
+
+    /// How many segments a standby keeps without being asked.
+    static long keptSegments(PgLayout layout, WalFiles wal) throws IOException {
+        return (PgConfig.walKeepMegabytes(layout.walLimitMegabytes()) << 20) / wal.segmentBytes();
+    }
+
+    void adopted() {
+        adopted = true;
+    }
+
+    /// A former primary restarts as a standby, and would delete its backlog at its first restartpoint.
+    void beforeStart() throws InterruptedException {
+        try {
+            var mode = layout.setting("archive_mode");
+            standbysArchive = mode.equals("always");
+            wal = mode.equals("off") ? Optional.empty() : Optional.of(WalFiles.of(layout));
+            if (wal.isPresent()) {
+                readProgress(wal.get());
+                spoolOldSegments(wal.get());
+            }
+        } catch (IOException e) {
+            log(e);
+        }
+    }
+
+    private void readProgress(WalFiles files) throws IOException {
+        ledger.load();
+        if (ledger.led > 0) {
+            ledger.addProgress(files, ledger.led);
+        } else if (!ledger.isKnown() && (adopted || (!standbysArchive && !files.queue("").isEmpty()))) {
+            ledger.assumeComplete(files, new PgTimelines(files.directory()).newest());
+        }
+        adopted = false;
+        ledger.store(0);
+    }
+
+    private void spoolOldSegments(WalFiles files) throws IOException, InterruptedException {
+        var redo = files.parse(layout.control().getOrDefault("Latest checkpoint's REDO WAL file", ""));
+        // The user's slots may need old segments, and keep them.
+        boolean hasSlots = PgData.list(layout.data().resolve("pg_replslot")).stream()
+                .anyMatch(slot -> !slot.getFileName().toString().startsWith(PgPrimaryAccess.SLOT_PREFIX));
+        if (ledger.isKnown() && !hasSlots && redo.isPresent()
+                && Files.notExists(layout.data().resolve("backup_label"))) {
+            var spool = new ArchiveSpool(layout, files);
+            long bound = redo.get().number() - keptSegments(layout, files);
+            spool.move(unarchived(files, spool).stream().filter(segment -> segment.number() < bound).toList());
+        }
+    }
+
+    private List<WalFiles.Segment> unarchived(WalFiles files, ArchiveSpool spool) throws IOException {
+        return spool.candidates(files.history(new PgTimelines(files.directory()).newest()).without(ledger.archived));
+    }
+
+    /// The server must not run.
+    void beforeRebuild() {
+        try {
+            if (wal.isPresent() && ledger.isKnown()) {
+                var spool = new ArchiveSpool(layout, wal.get());
+                spool.copy(unarchived(wal.get(), spool));
+            }
+        } catch (IOException e) {
+            log(e);
+        }
+    }
+
+    /// A clone comes before the archive, because commits may wait for it. Nothing is given up unless that is enough.
+    void makeRoom(long bytes) throws IOException {
+        if (wal.isPresent() && bytes > 0) {
+            var spool = new ArchiveSpool(layout, wal.get());
+            long count = Math.ceilDiv(bytes, wal.get().segmentBytes());
+            spool.discard(count <= spool.segments().size() ? count : 0);
+        }
+    }
+
+    /// The server's queue must have only its own new files. One that the archive has already could block it for good,
+    /// and one that has diverged must never be archived.
+    void beforePromotion() {
+        try {
+            for (var ready : wal.isPresent() && !standbysArchive ? wal.get().queue("") : List.<Path>of()) {
+                WalFiles.withdraw(ready);
+            }
+        } catch (IOException e) {
+            log(e);
+        }
+    }
+
+    void follow(Optional<PgPrimaryAccess> access) {
+        primary = access;
+    }
+
+    void lead(long term, List<String> hosts) {
+        leading = Optional.of(new Leading(term, hosts.stream().map(host -> new PgPrimaryAccess(layout,
+                new CopyGoal.Follow(host, port, 0, 0, CopyPosition.UNKNOWN), node)).toList()));
+    }
+
+    void start(PgServer server) {
+        port = server.port;
+        job = wal.map(files -> new ArchiveRounds(layout, server, files, ledger))
+                .map(rounds -> new BackgroundJob<>(() -> repeat(rounds), () -> {}));
+    }
+
+    private Void repeat(ArchiveRounds rounds) throws InterruptedException {
+        while (true) {
+            var lead = leading;
+            try {
+                findings = lead.isPresent()
+                        ? rounds.asPrimary(lead.get().term(), lead.get().peers())
+                        : rounds.asStandby(primary);
+            } catch (IOException e) {
+                findings = new ArchiveRounds.Findings(findings.faults(), "it cannot look after the archive: " + e,
+                        false);
+            }
+            Thread.sleep(findings.busy() ? 0 : ArchiveRounds.ROUND_MILLIS);
+        }
+    }
+
+    /// Adds its findings.
+    void describe(CopyObservation seen) throws IOException, CopyFailure {
+        if (job.filter(BackgroundJob::isDone).isPresent()) {
+            job.get().result();
+        }
+        var found = findings;
+        seen.faults.addAll(found.faults());
+        seen.remarks = Stream.of(found.remark(), seen.remarks).filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    /// The server is about to stop.
+    void stop() throws InterruptedException {
+        if (job.isPresent()) {
+            job.get().cancel();
+        }
+        job = Optional.empty();
+        leading = Optional.empty();
+        findings = ArchiveRounds.Findings.NONE;
+    }
+
+    private static void log(IOException e) {
+        System.err.println("fci-copy: cannot look after the WAL archive: " + e);
+    }
+}

@@ -1,0 +1,63 @@
+package io.fci.copy.postgresql;
+
+import io.fci.copy.driver.DurableFile;
+import io.fci.copy.driver.ToolRun;
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.FormerData;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Finds the end of a copy's WAL without its server.
+final class PgWalEnd {
+    private static final Pattern RECORD = Pattern.compile(" lsn: ([0-9A-F]{1,8}/[0-9A-F]{1,8}),");
+    private static final int MAX_SEGMENTS = 4;
+
+    private PgWalEnd() {}
+
+    /// One byte past the beginning of the last whole record; unknown if it cannot be read.
+    static CopyPosition of(PgLayout layout) throws IOException, InterruptedException {
+        if (!Files.isExecutable(layout.bin().resolve("pg_waldump"))) {
+            return CopyPosition.UNKNOWN;
+        }
+        var wal = WalFiles.of(layout);
+        var written = new ArrayList<WalFiles.Segment>();
+        for (var segment : wal.segmentsIn(layout.wal()).reversed()) {
+            if (written.size() < MAX_SEGMENTS && wal.isWritten(segment)) {
+                written.add(segment);
+            }
+        }
+        for (var first : written) {
+            var last = written.stream().filter(each -> each.timeline() == first.timeline()).findFirst().orElseThrow();
+            // It always fails at the end of the WAL.
+            var dump = ToolRun.of(layout.command("pg_waldump", List.of("--path", layout.wal().toString(),
+                    wal.name(first), wal.name(last))), Map.of("LC_ALL", "C"), PgLayout.TOOL_TIMEOUT);
+            var start = RECORD.matcher(dump.output()).results().mapToLong(each -> PgTimelines.offset(each.group(1)))
+                    .max();
+            if (start.isPresent()) {
+                return new CopyPosition(first.timeline(), start.getAsLong() + 1);
+            }
+        }
+        return CopyPosition.UNKNOWN;
+    }
+
+    /// Empty unless the data directory is marked as a copy of some group. No server may be running in it.
+    static Optional<FormerData> formerData(PgLayout layout) throws IOException, InterruptedException {
+        var data = layout.data();
+        if (!Files.exists(data.resolve(PgData.ID_FILE)) || !Files.exists(data.resolve("global/pg_control"))
+                || PgData.isUnverified(data)) {
+            return Optional.empty();
+        }
+        // The programs of another major version cannot read it.
+        var end = DurableFile.read(data.resolve("PG_VERSION")).strip().equals(Integer.toString(layout.version()))
+                ? of(layout)
+                : CopyPosition.UNKNOWN;
+        var forks = new PgTimelines(layout.wal()).ancestorsOf(end.term());
+        return Optional.of(new FormerData(PgData.systemIdentifier(data), end,
+                forks.subList(Math.max(0, forks.size() - FormerData.MAX_FORKS), forks.size())));
+    }
+}

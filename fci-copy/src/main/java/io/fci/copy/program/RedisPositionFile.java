@@ -1,0 +1,83 @@
+package io.fci.copy.program;
+
+import io.fci.core.state.CopyPosition;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The file `fci.position`, which gives the data of a restarted Redis server its term.
+///
+/// @param group the identifier of the group that wrote it
+/// @param histories the server's latest replication IDs, oldest first
+/// @param stored the position of the files if they have none themselves, as an append-only file never does
+/// @param hadKeys at that position; an empty server has then lost its files
+record RedisPositionFile(String group, List<History> histories, CopyPosition stored, boolean hadKeys) {
+    static final String NAME = "fci.position";
+    private static final int MAX_HISTORIES = 16;
+    private static final Pattern HISTORY = Pattern.compile("history (\\w{1,64}) ([0-9]{1,18}) ([0-9]{1,18})");
+    private static final Pattern STORED = Pattern.compile("stored ([0-9]{1,18}) ([0-9]{1,18}) (keys|empty)");
+
+    /// @param fork the offset from which the data is of this term
+    record History(String id, long term, long fork) {}
+
+    static RedisPositionFile empty(String group) {
+        return new RedisPositionFile(group, List.of(), CopyPosition.UNKNOWN, false);
+    }
+
+    /// What is damaged, or is about another group, counts as unknown.
+    static RedisPositionFile parse(String text, String group) {
+        if (!text.startsWith("group " + group + "\n")) {
+            return empty(group);
+        }
+        var histories = text.lines().map(HISTORY::matcher).filter(Matcher::matches)
+                .map(line -> new History(line.group(1), Long.parseLong(line.group(2)), Long.parseLong(line.group(3))))
+                .toList();
+        var file = new RedisPositionFile(group, histories, CopyPosition.UNKNOWN, false);
+        return text.lines().map(STORED::matcher).filter(Matcher::matches).findFirst()
+                .map(line -> file.storing(
+                        new CopyPosition(Long.parseLong(line.group(1)), Long.parseLong(line.group(2))),
+                        line.group(3).equals("keys")))
+                .orElse(file);
+    }
+
+    String text() {
+        return "group " + group + "\n"
+                + histories.stream().map(each -> "history " + each.id() + " " + each.term() + " " + each.fork() + "\n")
+                        .collect(Collectors.joining())
+                + "stored " + stored.term() + " " + stored.offset() + (hadKeys ? " keys\n" : " empty\n");
+    }
+
+    Optional<History> history(String id) {
+        return histories.stream().filter(each -> each.id().equals(id)).findFirst();
+    }
+
+    RedisPositionFile with(History next) {
+        var all = Stream.concat(histories.stream().filter(each -> !each.id().equals(next.id())), Stream.of(next))
+                .toList();
+        return new RedisPositionFile(group, all.subList(Math.max(0, all.size() - MAX_HISTORIES), all.size()), stored,
+                hadKeys);
+    }
+
+    RedisPositionFile storing(CopyPosition position, boolean hasKeys) {
+        return new RedisPositionFile(group, histories, position, hasKeys);
+    }
+
+    /// A replica adopts its new primary's ID before it has received the end of the previous term.
+    CopyPosition positionAt(String id, long offset) {
+        return new CopyPosition(histories.reversed().stream().dropWhile(each -> !each.id().equals(id))
+                .filter(each -> each.fork() <= offset).findFirst().map(History::term).orElse(0L), offset);
+    }
+
+    /// Of the data that a server with this `INFO` has loaded.
+    CopyPosition loaded(Map<String, String> info) {
+        var id = info.getOrDefault("master_replid", "");
+        if (RedisPositions.hasHistory(info) || history(id).isPresent()) {
+            return positionAt(id, RedisPositions.offset(info));
+        }
+        return hadKeys && !RedisFiles.hasKeys(info) ? CopyPosition.UNKNOWN : stored;
+    }
+}

@@ -1,0 +1,184 @@
+package io.fci.copy.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.copy.driver.DurableFile;
+import io.fci.copy.testing.Await;
+import io.fci.copy.testing.Installation;
+import io.fci.copy.testing.ServerTest;
+import io.fci.copy.testing.TestCopy;
+import io.fci.core.state.CopyFacts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// A backup from before a change of the primary can be restored up to the present.
+@ServerTest
+class PgArchiveTest {
+    @RegisterExtension
+    private final PgGroup group = new PgGroup();
+    private final TestCopy n1 = group.addCopy();
+    private final TestCopy n2 = group.addCopy();
+    private final Path archive = n1.directory.resolve("archive");
+    private final Path backup = n1.directory.resolve("backup");
+    /// While this exists, the archive command hangs.
+    private final Path hang = n1.directory.resolve("hang");
+
+    /// Like the example in PostgreSQL's manual, the command refuses a file that the archive has.
+    private void configure(TestCopy copy, boolean canRestore) throws IOException {
+        Files.writeString(copy.directory.resolve("environment"), "ARCHIVE = '" + archive + "' # a comment\n");
+        PgGroup.set(copy, "archive_mode = on", "cluster_name = 'with a space'",
+                "archive_command = 'while test -e " + hang + "; do sleep 0.1; done;"
+                        + " test ! -e $ARCHIVE/%f && cp %p $ARCHIVE/new$$ && mv $ARCHIVE/new$$ $ARCHIVE/%f'",
+                canRestore ? "restore_command = 'cp $ARCHIVE/%f %p'" : "");
+    }
+
+    private void start(boolean canRestore, TestCopy... standbys) throws Exception {
+        Installation.giveToUser(Files.createDirectory(archive));
+        Files.writeString(n1.directory.resolve("pg_hba.conf"), "local all all trust\nlocal replication all trust\n");
+        configure(n1, canRestore);
+        configure(n2, canRestore);
+        group.start(n1, standbys);
+        Installation.run(Installation.asUser(), PgTemplate.BIN.resolve("pg_basebackup"), "-h",
+                PgGroup.layout(n1).home(), "-p", group.port(), "-U", Installation.USER, "-D", backup, "-c", "fast",
+                "--no-sync");
+        Await.until("the primary has a ledger",
+                () -> Files.exists(PgGroup.layout(n1).data().resolve(ArchiveLedger.FILE)));
+        for (var standby : standbys) {
+            Await.until(standby + " has a ledger",
+                    () -> Files.exists(PgGroup.layout(standby).data().resolve(ArchiveLedger.FILE)));
+        }
+    }
+
+    private void writeSegments(int count) throws Exception {
+        for (int i = 0; i < count; i++) {
+            group.commit();
+            group.sql(group.primary(), "select pg_switch_wal()");
+        }
+        group.commit();
+    }
+
+    private void writeBacklog() throws Exception {
+        Files.createFile(hang);
+        writeSegments(4);
+    }
+
+    private void assertRestoreHasEveryRow() throws Exception {
+        group.commit();
+        var primary = group.primary();
+        var last = group.sql(primary, "select pg_walfile_name(pg_switch_wal())");
+        var wal = WalFiles.of(PgGroup.layout(primary));
+        Await.until("the ledger has the whole history", () -> {
+            var known = new WalRanges().addLines("archived",
+                    DurableFile.read(PgGroup.layout(primary).data().resolve(ArchiveLedger.FILE)));
+            var needed = wal.history(group.term());
+            needed.add(WalFiles.HISTORIES, 2, group.term() + 1);
+            var missing = needed.without(known).ranges();
+            return missing.size() == 1 && missing.getFirst().from() > wal.parse(last).orElseThrow().number();
+        });
+        Files.delete(backup.resolve("standby.signal"));
+        Files.createFile(backup.resolve("recovery.signal"));
+        Files.writeString(backup.resolve("postgresql.conf"), "restore_command = 'cp " + archive + "/%f %p'\n"
+                + "max_connections = 20\nlisten_addresses = ''\nunix_socket_directories = '" + backup + "'\n"
+                + "hot_standby = off\nfsync = off\n");
+        Installation.run(Installation.asUser(), "env", "--chdir", backup, PgTemplate.BIN.resolve("pg_ctl"), "start",
+                "-D",
+                backup, "-l", backup.resolve("out"));
+        var rows = Await.value("the restore ends", () -> {
+            try (var session = new PgSession(backup.resolve(".s.PGSQL.5432"), Installation.USER, false, Await.LIMIT)) {
+                return Optional.of(session.query("select id from public.rows").stream().map(List::getFirst).toList());
+            } catch (PgSession.Rejected starting) {
+                return Optional.empty();
+            }
+        });
+        assertThat(rows).containsAll(group.acknowledgedRows());
+    }
+
+    @Test
+    void theBacklogOfAPrimaryThatNeverReturnsIsArchivedAcrossSkippedTimelines() throws Exception {
+        start(true, n2);
+        writeBacklog();
+        n1.crash();
+        Files.delete(hang);
+        // As after a power failure.
+        for (var status : PgData.list(PgGroup.layout(n2).wal().resolve("archive_status"))) {
+            Files.delete(status);
+        }
+        group.skipTerm();
+        group.skipTerm();
+        group.promote(n2);
+        assertRestoreHasEveryRow();
+    }
+
+    @Test
+    void thePartialSegmentOfAFailedPromotionBlocksNothing() throws Exception {
+        var n3 = group.addCopy();
+        configure(n3, true);
+        start(true, n2, n3);
+        group.commit();
+        n1.crash();
+        n3.seal();
+        group.promote(n2, n3);
+        var partial = "%08X.*\\.partial".formatted(group.term() - 1);
+        Await.until("it is archived", () -> PgData.list(archive).stream()
+                .anyMatch(file -> file.getFileName().toString().matches(partial)));
+        n2.crash();
+        group.promote(n3);
+        assertRestoreHasEveryRow();
+    }
+
+    @Test
+    void aLibraryGetsTheBacklogThroughTheQueue() throws Exception {
+        start(true, n2);
+        n2.stop();
+        PgGroup.set(n2, "archive_command = ''", "archive_library = basic_archive",
+                "basic_archive.archive_directory = '" + archive + "'");
+        group.attach(n2.start());
+        writeBacklog();
+        n1.crash();
+        group.promote(n2);
+        assertRestoreHasEveryRow();
+    }
+
+    @Test
+    void aDemotionDoesNotWaitForTheArchive() throws Exception {
+        start(false, n2);
+        writeBacklog();
+        n1.seal();
+        assertThat(n1.log()).as("the archiver alone was killed").contains("archiver process");
+        group.promote(n2, n1);
+        group.attach(n1);
+        group.commit();
+        // The command that n1 has left behind archives one segment, which is then refused as a duplicate.
+        Files.delete(hang);
+        assertRestoreHasEveryRow();
+    }
+
+    @Test
+    void aGapIsReportedUntilTheFormerPrimaryFillsIt() throws Throwable {
+        start(true);
+        writeBacklog();
+        group.attach(n2.start());
+        group.changeSet(n2);
+        group.failOverAndDiverge(n2);
+        Files.delete(hang);
+        Await.withLimit(Await.LIMIT.multipliedBy(2),
+                () -> n2.await("reports the gap", status -> status.details().facts().has(CopyFacts.Fault.ARCHIVE_GAP)));
+        group.attach(n1.start());
+        n2.await("reports no gap", status -> status.details().facts().faults().isEmpty());
+        assertRestoreHasEveryRow();
+    }
+
+    @Test
+    void aFailingCommandIsAFault() throws Exception {
+        start(true);
+        Files.move(archive, archive.resolveSibling("away"));
+        writeSegments(1);
+        var failing = n1.await("reports it", status -> status.details().facts().has(CopyFacts.Fault.ARCHIVE_FAILS));
+        assertThat(failing.trouble()).isEmpty();
+    }
+}

@@ -1,0 +1,150 @@
+package io.fci.copy.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.copy.testing.Installation;
+import io.fci.copy.testing.ServerTest;
+import io.fci.copy.testing.TestCopy;
+import io.fci.copy.wire.CopyWire;
+import io.fci.copy.wire.LayoutFacts;
+import io.fci.core.replication.CopyStatus;
+import io.fci.core.state.CopyFacts;
+import io.fci.core.state.CopyReport;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The user's settings, files and data survive what FCI does to a copy.
+@ServerTest
+class PgUserDataTest {
+    private static final String SETTINGS = "select current_setting('default_transaction_isolation'),"
+            + " current_setting('statement_timeout'), current_setting('app.tenant'),"
+            + " current_setting('synchronous_commit')";
+
+    @RegisterExtension
+    private final PgGroup group = new PgGroup();
+    private final TestCopy n1 = group.addCopy();
+    private final TestCopy n2 = group.addCopy();
+
+    private static LayoutFacts facts(TestCopy copy, boolean source) throws Exception {
+        return CopyWire.layout(copy.checkLayout(source).require());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"work_mem = 64 MB", "wrok_mem = 64MB"})
+    void aTypoChangesNoSetting(String typo) throws Exception {
+        PgGroup.set(n1, "default_transaction_isolation = serializable", "statement_timeout = 1min", "app.tenant = 'a'",
+                "synchronous_commit = remote_apply");
+        group.start(n1, n2);
+        var remarks = n1.await("names what it overrides", status -> !status.details().facts().remarks().isEmpty());
+        assertThat(remarks.details().facts().remarks()).isEqualTo("FCI overrides fsync, max_connections");
+        PgGroup.set(n1, typo);
+        group.changeSet();
+        assertThat(group.psql(n1, SETTINGS)).isEqualTo("serializable|1min|a|remote_apply");
+    }
+
+    @Test
+    void aSessionThatWaitsForTheReplayIsNoticed() throws Exception {
+        group.start(n1, n2);
+        assertThat(group.primaryStatus().waitsForReplay()).isFalse();
+        group.sql(n1, "alter database postgres set synchronous_commit = remote_apply");
+        group.sql(n2, "select pg_wal_replay_pause()");
+        group.awaitTrue(n2, "pg_get_wal_replay_pause_state() = 'paused'");
+        var commit = group.beginCommit();
+        group.awaitPrimary("waits for the replay", CopyStatus.Primary::waitsForReplay);
+        group.changeSet();
+        group.awaitAcknowledged(commit);
+    }
+
+    @Test
+    void aCopyWithoutItsAuthenticationRulesDoesNotStart() throws Exception {
+        group.createDatabase(n1);
+        Files.delete(n1.directory.resolve("pg_hba.conf"));
+        n1.start().orderAdoption();
+        assertThat(n1.awaitExit()).contains("pg_hba.conf");
+    }
+
+    @Test
+    void anAdoptionEmptiesNoUnloggedTable() throws Exception {
+        group.createDatabase(n1);
+        Installation.run(Installation.asUser(), "env", "--chdir", n1.directory, "sh", "-c", "echo \"$0\" | \"$@\"", """
+                create unlogged table public.unused (id int primary key)
+                create unlogged table public.staging as select 1
+                """, PgTemplate.BIN.resolve("postgres"), "--single", "-D", PgGroup.layout(n1).data(), "postgres");
+        assertThat(facts(n1, true).unloggedTables()).isOne();
+        n1.start().orderAdoption();
+        assertThat(n1.awaitExit()).contains("--discard-unlogged");
+        assertThat(facts(n1, true).unloggedTables()).isOne();
+    }
+
+    @Test
+    void theDataOfAFormerGroupShowsWhichCopyHasMore() throws Exception {
+        var n3 = group.addCopy();
+        group.start(n1, n2, n3);
+        n3.crash();
+        group.changeSet(n2);
+        group.commit();
+        group.failOverAndDiverge(n2);
+        n2.crash();
+        var diverged = facts(n1, false).former().orElseThrow();
+        var newest = facts(n2, false).former().orElseThrow();
+        var stale = facts(n3, false).former().orElseThrow();
+        assertThat(newest.contains(stale)).isTrue();
+        assertThat(diverged.contains(stale)).isTrue();
+        assertThat(stale.contains(diverged)).isFalse();
+        assertThat(diverged.contains(newest)).isFalse();
+        assertThat(newest.contains(diverged)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRebuildKeepsTheLogsAndCertificatesOfItsHost(boolean clones) throws Exception {
+        group.start(n1, n2);
+        for (var copy : List.of(n1, n2)) {
+            var data = PgGroup.layout(copy).data();
+            Files.writeString(data.resolve("server.crt"), copy.name);
+            Files.writeString(Files.createDirectory(data.resolve("log")).resolve("today.log"), copy.name);
+            Installation.giveToUser(data);
+        }
+        Files.setPosixFilePermissions(Files.createFile(PgGroup.layout(n1).data().resolve("log/private")), Set.of());
+        var id = n1.dataId();
+        group.failOverAndDiverge(n2);
+        n1.start().orderDiscarding(clones ? id : "", group.follow());
+        n1.awaitIdOtherThan(id);
+        assertThat(PgGroup.layout(n1).data().resolve("server.crt")).hasContent("n1");
+        assertThat(PgGroup.layout(n1).data().resolve("log/today.log")).hasContent("n1");
+        assertThat(n1.statuses()).as("it was cloned").anyMatch(status -> status.phase() == (clones
+                ? CopyReport.Phase.CLONING
+                : CopyReport.Phase.REWINDING));
+    }
+
+    @Test
+    void aCopyKeepsItsDataWhileThePrimaryHasAnUnreadableFile() throws Exception {
+        group.start(n1, n2);
+        var id = n1.dataId();
+        group.failOverAndDiverge(n2);
+        var unreadable = Files.writeString(PgGroup.layout(n2).data().resolve("notes"), "private");
+        Files.setPosixFilePermissions(unreadable, Set.of());
+        n2.await("cannot be cloned", status -> status.details().facts().has(CopyFacts.Fault.NOT_CLONEABLE));
+        n1.start().order(group.follow());
+        assertThat(n1.await("names the file", status -> status.details().note().contains("notes")).dataId())
+                .isEqualTo(id);
+        Files.delete(unreadable);
+        n1.awaitIdOtherThan(id);
+        assertThat(n1.statuses()).noneMatch(status -> status.phase() == CopyReport.Phase.CLONING);
+    }
+
+    @Test
+    void aSlotIsReportedAlsoOnTheFormerPrimary() throws Exception {
+        group.start(n1, n2);
+        group.sql(n1, "select pg_create_physical_replication_slot('feed', true)");
+        assertThat(n1.await("names it", status -> status.details().facts().remarks().contains("feed")).details().facts()
+                .faults()).isEmpty();
+        n1.seal();
+        n1.await("has a stranded slot", status -> status.details().facts().has(CopyFacts.Fault.STRANDED_SLOT));
+    }
+}

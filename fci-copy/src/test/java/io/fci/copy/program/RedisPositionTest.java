@@ -1,0 +1,116 @@
+package io.fci.copy.program;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.copy.driver.DurableFile;
+import io.fci.copy.testing.Await;
+import io.fci.copy.testing.ServerTest;
+import io.fci.copy.testing.TestCopy;
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.FormerData;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// A restarted Redis copy offers the position of the data that it has loaded.
+@ServerTest
+class RedisPositionTest {
+    @RegisterExtension
+    private final RedisGroup group = new RedisGroup();
+    private final TestCopy n1 = group.addCopy();
+    private final TestCopy n2 = group.addCopy();
+
+    private static CopyPosition offer(TestCopy copy) throws Exception {
+        return copy.seal().offer().orElseThrow().position();
+    }
+
+    private void start(RedisGroup.Persistence persistence) throws Exception {
+        group.use(persistence, n1);
+        group.use(persistence, n2);
+        group.start(n1, "first");
+        group.attach(n2.start());
+        group.put(n1, "second");
+        group.awaitCaughtUp(n2);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SNAPSHOTS", "APPEND_ONLY", "NONE"})
+    void aStopKeepsThePositionUnlessNothingIsSaved(RedisGroup.Persistence persistence) throws Exception {
+        start(persistence);
+        for (var copy : List.of(n1, n2)) {
+            var before = offer(copy);
+            assertThat(before.term()).isEqualTo(group.term());
+            copy.stop();
+            assertThat(offer(copy.start()))
+                    .isEqualTo(persistence == RedisGroup.Persistence.NONE ? CopyPosition.UNKNOWN : before);
+        }
+        group.promote(n1);
+        group.attach(n2);
+        n2.crash();
+        group.attach(n2.start());
+    }
+
+    @Test
+    void anOldSnapshotDoesNotGetTheLatestTerm() throws Exception {
+        start(RedisGroup.Persistence.SNAPSHOTS);
+        long first = group.term();
+        var saved = offer(n1);
+        group.call(n1, "SAVE");
+        group.promote(n2);
+        group.put(n2, "third");
+        group.attach(n1);
+        n1.crash();
+        assertThat(offer(n1.start())).isEqualTo(saved).extracting(CopyPosition::term).isEqualTo(first);
+    }
+
+    @Test
+    void anAppendOnlyFileKeepsItsPositionThroughACrash() throws Exception {
+        start(RedisGroup.Persistence.APPEND_ONLY);
+        var before = offer(n2);
+        Await.until("the position is recorded", () -> DurableFile.read(n2.disk.resolve(RedisPositionFile.NAME))
+                .contains("stored " + before.term() + " " + before.offset()));
+        n2.crash();
+        assertThat(offer(n2.start())).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SNAPSHOTS, dump.rdb.before-fci", "APPEND_ONLY, appendonlydir.before-fci"})
+    void dataWithAnUnknownPositionIsKeptBeforeItIsReplaced(RedisGroup.Persistence persistence, String kept)
+            throws Exception {
+        start(persistence);
+        n2.stop();
+        Files.delete(n2.disk.resolve(RedisPositionFile.NAME));
+        assertThat(offer(n2.start()).term()).isZero();
+        group.attach(n2);
+        assertThat(n2.disk.resolve(kept)).exists();
+        assertThat(offer(n2).term()).isEqualTo(group.term());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SNAPSHOTS", "APPEND_ONLY"})
+    void theDataOfAFormerGroupShowsWhichCopyHasMore(RedisGroup.Persistence persistence) throws Exception {
+        start(persistence);
+        n2.seal();
+        group.put(n1, "third");
+        var former = new ArrayList<FormerData>();
+        for (var copy : List.of(n1, n2)) {
+            copy.seal();
+            copy.stop();
+            for (var name : List.of("fci.copy", RedisPositionFile.NAME)) {
+                var file = copy.disk.resolve(name);
+                Files.writeString(file, Files.readString(file).replaceFirst("[0-9a-f]{8}-", "00000000-"));
+            }
+            copy.start().seal();
+            // A group that is refused leaves the evidence for the next one.
+            copy.stop();
+            former.add(copy.start().seal().details().facts().former().orElseThrow());
+        }
+        assertThat(former.getFirst().contains(former.getLast())).isTrue();
+        assertThat(former.getLast().contains(former.getFirst())).isFalse();
+    }
+}

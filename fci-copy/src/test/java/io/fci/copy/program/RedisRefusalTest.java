@@ -1,0 +1,102 @@
+package io.fci.copy.program;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.copy.testing.Installation;
+import io.fci.copy.testing.ServerTest;
+import io.fci.copy.testing.TestCopy;
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.replication.CopyStatus;
+import io.fci.core.state.CopyFacts;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A Redis server that answers with an error is alive.
+@ServerTest
+class RedisRefusalTest {
+    @RegisterExtension
+    private final RedisGroup group = new RedisGroup();
+    private final TestCopy n1 = group.addCopy();
+
+    private CopyStatus awaitFault(CopyFacts.Fault fault) throws Exception {
+        var status = n1.await("reports " + fault, each -> each.details().facts().has(fault));
+        assertThat(n1.statuses()).allMatch(each -> each.trouble().isEmpty());
+        return status;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"requirepass, changed", "maxclients, 1"})
+    void theDriverKeepsItsConnection(String setting, String value) throws Exception {
+        group.set(n1, "requirepass " + TestCopy.PASSWORD);
+        group.start(n1, "key");
+        group.call(n1, "CONFIG", "SET", setting, value);
+        assertThat(n1.seal().details().end()).isPresent();
+        assertThat(n1.statuses()).allMatch(each -> each.trouble().isEmpty());
+    }
+
+    @Test
+    void aDemotionNeedsNoChannel() throws Exception {
+        group.start(n1, "key");
+        group.call(n1, "ACL", "SETUSER", "default", "resetchannels");
+        assertThat(n1.seal().details().end()).isPresent();
+    }
+
+    @Test
+    void aPrimaryThatRefusesItsDemotionSavesAndStops() throws Exception {
+        group.start(n1, "unsaved");
+        group.call(n1, "ACL", "SETUSER", "default", "-info", "-replicaof");
+        awaitFault(CopyFacts.Fault.REFUSES_FCI);
+        n1.order(new CopyGoal.Seal());
+        n1.awaitExit();
+        n1.start().seal();
+        assertThat(group.keys(n1)).containsExactly("unsaved");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"min-replicas-to-write, 1", "maxmemory, 1"})
+    void aPrimaryThatRefusesWritesSaysWhy(String setting, String value) throws Exception {
+        group.start(n1, "key");
+        group.call(n1, "CONFIG", "SET", setting, value);
+        assertThat(awaitFault(CopyFacts.Fault.REFUSES_WRITES).details().facts().remarks()).contains(setting);
+    }
+
+    @Test
+    void aFailedSnapshotIsAFaultOfTheHost() throws Exception {
+        group.start(n1, "key");
+        Files.createDirectories(n1.disk.resolve("dump.rdb/in the way"));
+        group.call(n1, "BGSAVE");
+        assertThat(awaitFault(CopyFacts.Fault.CANNOT_STORE).details().cannotStore()).isTrue();
+    }
+
+    @Test
+    void aSlowSaveIsReportedAsProgress() throws Exception {
+        group.set(n1, "rdb-key-save-delay 5000", "rdbcompression no", "daemonize yes");
+        group.start(n1, "key");
+        assertThat(n1.status().details().facts().remarks()).isEqualTo("FCI overrides daemonize");
+        group.call(n1, "EVAL", "for i = 1, 600 do redis.call('set', i, string.rep('x', 5000)) end", "0");
+        n1.stop();
+        assertThat(n1.statuses()).anyMatch(CopyStatus::saving);
+    }
+
+    @Test
+    void copiesReplicateWithTlsAlone() throws Exception {
+        var n2 = group.addCopy();
+        var key = n1.directory.resolve("key");
+        var certificate = n1.directory.resolve("certificate");
+        Installation.run(Installation.asUser(), "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj",
+                "/CN=cache", "-keyout", key, "-out", certificate);
+        for (var copy : List.of(n1, n2)) {
+            group.set(copy, "port 0", "tls-port " + group.port(), "tls-replication yes", "tls-key-file " + key,
+                    "tls-cert-file " + certificate, "tls-ca-cert-file " + certificate);
+        }
+        n1.start().adopt();
+        group.promote(n1);
+        n2.start().order(group.follow());
+        n2.awaitIdOtherThan("");
+        group.awaitPrimary("lists its replica", primary -> primary.followers().size() == 1);
+    }
+}

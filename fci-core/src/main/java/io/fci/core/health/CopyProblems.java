@@ -1,0 +1,65 @@
+package io.fci.core.health;
+
+import io.fci.core.state.CopyFacts;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.Group;
+import io.fci.core.state.MessageCode;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.State;
+import io.fci.core.status.CopyFaults;
+import io.fci.core.wording.Wording;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+
+/// The problems that the drivers of a group's copies have found in servers that are alive.
+final class CopyProblems {
+    private CopyProblems() {}
+
+    static List<Problem> of(State state, Group group) {
+        var problems = new ArrayList<Problem>();
+        for (var node : group.replication().copies().keySet()) {
+            CopyFaults.current(state, group, node).ifPresent(report -> add(problems, group, node, report));
+        }
+        return problems;
+    }
+
+    private static void add(List<Problem> problems, Group group, NodeName node, CopyReport report) {
+        var details = report.details();
+        var faults = new TreeSet<>(details.facts().faults());
+        if (details.cannotStore()) {
+            faults.add(CopyFacts.Fault.CANNOT_STORE);
+        }
+        if (report.phase() != CopyReport.Phase.PRIMARY) {
+            // A standby that cannot store data is an incomplete copy.
+            faults.remove(CopyFacts.Fault.CANNOT_STORE);
+        }
+        var logs = "see 'fci logs " + group.name().on(node) + "'";
+        for (var fault : faults) {
+            var cause = CopyFaults.ofVolume(report).filter(_ -> fault == CopyFacts.Fault.CANNOT_STORE)
+                    .orElse(CopyFaults.of(fault));
+            BiConsumer<ProblemCode, String> add = (code, remedy) -> problems.add(new Problem(code,
+                    Problem.Subject.of(group.name()), Problem.UNKNOWN,
+                    Wording.of(MessageCode.COPY_IMPAIRED.of(group.name(), node, cause)), remedy));
+            switch (fault) {
+                case REFUSES_FCI -> add.accept(ProblemCode.COPY_REFUSES_FCI,
+                        "restore FCI's access, or update the group's credentials");
+                case REFUSES_WRITES -> add.accept(ProblemCode.WRITES_REFUSED,
+                        "correct the cause that 'fci status " + group.name() + "' shows");
+                case CANNOT_STORE -> add.accept(ProblemCode.WRITES_REFUSED, "free space or repair the volume on " + node
+                        + "; the group moves once enough other copies have room");
+                case ARCHIVE_FAILS -> add.accept(ProblemCode.ARCHIVE_FAILING, "repair the archive command; " + logs);
+                case ARCHIVE_GAP -> add.accept(ProblemCode.ARCHIVE_GAP, "bring the former primary back; or take a new"
+                        + " base backup, and then delete fci.archive in the data directory on " + node);
+                case STRANDED_SLOT -> add.accept(ProblemCode.STRANDED_SLOT,
+                        "drop it on " + node + " with pg_drop_replication_slot, unless a client uses it there");
+                case NOT_CLONEABLE -> add.accept(ProblemCode.PRIMARY_NOT_CLONEABLE,
+                        "remove the cause that 'fci status " + group.name() + "' shows");
+                case ADMITS_NO_CLIENTS -> {
+                    // It ends by itself, and the copy can take over meanwhile.
+                }
+            }
+        }
+    }
+}

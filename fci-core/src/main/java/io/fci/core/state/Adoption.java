@@ -1,0 +1,10 @@
+package io.fci.core.state;
+
+/// The losses that the request for a new group has accepted. They belong to that request and not to the definition,
+/// which may be applied again.
+///
+/// @param discardUnlogged the first start may empty PostgreSQL's unlogged tables
+/// @param acceptDataLoss the source may lack data that a copy of a former group has
+public record Adoption(boolean discardUnlogged, boolean acceptDataLoss) {
+    public static final Adoption LOSSLESS = new Adoption(false, false);
+}

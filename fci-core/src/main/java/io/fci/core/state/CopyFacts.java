@@ -1,0 +1,44 @@
+package io.fci.core.state;
+
+import java.util.Optional;
+import java.util.SortedSet;
+
+/// What a driver has found out about its server, beyond its role and its position.
+///
+/// @param persistence empty until the server has answered, and from a driver of an earlier release
+/// @param remarks for operators, such as the settings that FCI overrides; no rule reads them
+/// @param former present while a copy without a data ID holds the data of another group
+public record CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedSet<Fault> faults, String remarks,
+        Optional<FormerData> former) {
+    public static final CopyFacts NONE = new CopyFacts(Optional.empty(), Sorted.emptySet(), "", Optional.empty());
+    public static final int MAX_REMARKS = 1_000;
+
+    public CopyFacts {
+        faults = Sorted.copyOf(faults);
+    }
+
+    /// A fault of a server that is alive, so that no kill would help. The names are stored.
+    public enum Fault {
+        REFUSES_FCI,
+        /// For a reason that another primary would have too.
+        REFUSES_WRITES,
+        /// For a reason of this host.
+        CANNOT_STORE,
+        ARCHIVE_FAILS,
+        ARCHIVE_GAP,
+        /// A replication slot of the user is on a standby, where it retains the log.
+        STRANDED_SLOT,
+        /// No other copy could be cloned from this primary.
+        NOT_CLONEABLE,
+        /// A standby streams, but cannot serve reads yet.
+        ADMITS_NO_CLIENTS
+    }
+
+    public boolean has(Fault fault) {
+        return faults.contains(fault);
+    }
+
+    public CopyFacts withPersistence(Optional<FinalPosition.Persistence> next) {
+        return new CopyFacts(next, faults, remarks, former);
+    }
+}

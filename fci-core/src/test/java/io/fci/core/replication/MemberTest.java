@@ -1,0 +1,150 @@
+package io.fci.core.replication;
+
+import static io.fci.core.replication.ToyCluster.A;
+import static io.fci.core.replication.ToyCluster.B;
+import static io.fci.core.replication.ToyCluster.C;
+import static io.fci.core.replication.ToyCluster.DB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.command.Command;
+import io.fci.core.command.Outcome;
+import io.fci.core.explain.Explain;
+import io.fci.core.rules.RolloutRules;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.Drain;
+import io.fci.core.state.FinalPosition;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Operation;
+import io.fci.core.state.ResourceName;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// When an asynchronous standby counts as intact, and when a primary with a full volume moves.
+class MemberTest {
+    private final ToyCluster cluster = new ToyCluster(ToyCopy.Flaw.NONE);
+
+    private void create(boolean asynchronous) {
+        cluster.create(DB, ToyCluster.database(List.of(), OptionalInt.empty(), asynchronous, 0));
+        cluster.awaitComplete();
+    }
+
+    private ToyCopy copy(NodeName node) {
+        return cluster.hosts.get(node).copy;
+    }
+
+    private boolean isIntact(NodeName node) {
+        return cluster.db().replication().copy(node).standing().isIntact();
+    }
+
+    @Test
+    void aStandbyIsDroppedAfterTenSecondsAndConfirmedWhenItHasCaughtUp() {
+        create(true);
+        copy(B).lags = true;
+        copy(A).write();
+        cluster.runFor(9_000);
+        assertThat(isIntact(B)).isTrue();
+        cluster.runFor(2_000);
+        assertThat(isIntact(B)).isFalse();
+        assertThat(isIntact(C)).isTrue();
+        assertThat(cluster.move(B)).isInstanceOf(Outcome.Refused.class);
+        copy(B).lags = false;
+        cluster.runFor(500);
+        assertThat(isIntact(B)).isTrue();
+    }
+
+    @Test
+    void aPausedStandbyWithTheMostDataTakesOver() {
+        create(true);
+        cluster.apply(new Command.DrainNode(C, "work", Optional.empty(), true, false, Drain.DEFAULT_PARALLEL));
+        copy(B).lags = true;
+        assertThat(cluster.commits()).isTrue();
+        assertThat(Explain.of(cluster.state, cluster.db(), cluster.now).next()).contains("unless the paused c");
+        cluster.crash(A);
+        cluster.runFor(1_000);
+        assertThat(cluster.owner(DB)).contains(C);
+        assertThat(cluster.hasLostAWrite()).isFalse();
+    }
+
+    @Test
+    void aPrimaryWithoutPersistenceIsNotUpdatedWhileItCannotMove() {
+        cluster.hosts.values().forEach(host -> host.copy.persistence = Optional.of(FinalPosition.Persistence.NONE));
+        create(true);
+        List.of(B, C).forEach(node -> cluster.apply(
+                new Command.DrainNode(node, "work", Optional.empty(), true, false, Drain.DEFAULT_PARALLEL)));
+        var run = copy(A).status().run();
+        cluster.update(DB, ToyCluster.database(List.of(), OptionalInt.empty(), true, 1));
+        cluster.runFor(5_000);
+        assertThat(copy(A).status().run()).isEqualTo(run);
+        assertThat(RolloutRules.unfinished(cluster.state, cluster.db()).orElseThrow().progress())
+                .isInstanceOf(Operation.Progress.Failed.class);
+    }
+
+    @Test
+    void aFormerPrimaryIsKeptIfAStaleStandbyReplacesIt() {
+        create(true);
+        List.of(B, C).forEach(node -> copy(node).lags = true);
+        copy(A).write();
+        cluster.runFor(11_000);
+        cluster.apply(Command.DrainNode.forShutdown(cluster.state, A, true));
+        var owner = cluster.db().owner().orElseThrow();
+        cluster.apply(new Command.ReportResource(A, owner.incarnation(), DB, owner.epoch(), new ResourceName("main"), 1,
+                new Command.Report.Failed("its commits wait"), 1));
+        cluster.runFor(5_000);
+        assertThat(cluster.owner(DB)).contains(B);
+        assertThat(cluster.db().replication().copy(A).isKept()).isTrue();
+    }
+
+    @Test
+    void aPrimaryFromASynchronousTermGetsItsStanding() {
+        create(false);
+        cluster.update(DB, ToyCluster.database(List.of(), OptionalInt.empty(), true, 0));
+        cluster.runFor(1_000);
+        assertThat(cluster.db().replication().copy(A).standing().term())
+                .isEqualTo(cluster.db().replication().term().number());
+    }
+
+    @Test
+    void aStandbyThatNeverOffersBlocksTheGroupOnce() {
+        create(true);
+        cluster.hosts.values().forEach(host -> host.copy.persistence = Optional.of(FinalPosition.Persistence.NONE));
+        List.of(B, C).forEach(node -> copy(node).lags = true);
+        copy(A).write();
+        cluster.runFor(11_000);
+        cluster.hosts.get(B).cutOff = true;
+        cluster.crash(A);
+        cluster.runFor(200_000);
+        assertThat(cluster.events).filteredOn(event -> event.reason().equals("GROUP_BLOCKED")).hasSize(1);
+        cluster.apply(new Command.AcceptDataLoss(DB, C, OptionalLong.empty()));
+        cluster.runFor(3_000);
+        assertThat(cluster.owner(DB)).contains(C);
+        // The kept copies have nothing left after a restart.
+        cluster.crash(B);
+        List.of(A, B).forEach(cluster::boot);
+        copy(B).lags = false;
+        cluster.awaitComplete();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPrimaryWithAFullVolumeMovesOnlyIfOthersHaveRoom(boolean asynchronous) {
+        create(asynchronous);
+        cluster.hosts.values().forEach(host -> host.copy.volume = CopyReport.Volume.FULL);
+        long epoch = cluster.db().owner().orElseThrow().epoch();
+        cluster.runFor(60_000);
+        assertThat(cluster.db().owner().orElseThrow().epoch()).isEqualTo(epoch);
+        copy(C).volume = CopyReport.Volume.WORKS;
+        if (!asynchronous) {
+            cluster.runFor(60_000);
+            assertThat(cluster.owner(DB)).as("one copy cannot commit alone").contains(A);
+            copy(B).volume = CopyReport.Volume.WORKS;
+        }
+        cluster.runFor(12_000);
+        assertThat(cluster.owner(DB)).contains(asynchronous ? C : B);
+        assertThat(cluster.commits()).isTrue();
+    }
+}

@@ -1,0 +1,93 @@
+package io.fci.core.replication;
+
+import static io.fci.core.replication.ToyCluster.B;
+import static io.fci.core.replication.ToyCluster.C;
+import static io.fci.core.replication.ToyCluster.DB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.core.command.Command;
+import io.fci.core.command.Outcome;
+import io.fci.core.placement.RollingUpdate;
+import io.fci.core.rules.RolloutRules;
+import io.fci.core.state.ChildGroups;
+import io.fci.core.state.Operation;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// An update of copies has an operation that ends with the rollout.
+class RolloutTest {
+    private final ToyCluster cluster = new ToyCluster(ToyCopy.Flaw.NONE);
+
+    @BeforeEach
+    void create() {
+        cluster.create(DB, ToyCluster.database(List.of(), OptionalInt.empty(), false, 0));
+        cluster.awaitComplete();
+    }
+
+    private long update(long walLimit) {
+        return ((Outcome.Accepted) cluster.update(DB,
+                ToyCluster.database(List.of(), OptionalInt.empty(), false, walLimit)))
+                .operation().orElseThrow();
+    }
+
+    private Operation.Progress end(long id) {
+        cluster.runUntil("the operation ends", () -> !cluster.state.operation(id).orElseThrow().isRunning());
+        return cluster.state.operation(id).orElseThrow().progress();
+    }
+
+    @Test
+    void itEndsWhenEveryCopyHasTheDefinitionAndBlocksNoMove() {
+        long id = update(1);
+        assertThat(cluster.move(C)).isInstanceOf(Outcome.Accepted.class);
+        assertThat(end(id)).isInstanceOf(Operation.Progress.Succeeded.class);
+        assertThat(ChildGroups.of(cluster.state, cluster.db()))
+                .noneMatch(child -> RollingUpdate.isOutdated(cluster.db(), child));
+        assertThat(cluster.isComplete(DB)).isTrue();
+    }
+
+    @Test
+    void itWaitsForNoAbsentNode() {
+        cluster.crash(C);
+        assertThat(end(update(1))).isInstanceOf(Operation.Progress.Succeeded.class);
+    }
+
+    @Test
+    void itFailsWithACopyAndACorrectionHasItsOwn() {
+        long id = update(1);
+        cluster.runUntil("the operation ends", () -> {
+            ChildGroups.of(cluster.state, cluster.db()).stream()
+                    .filter(child -> !RollingUpdate.isOutdated(cluster.db(), child))
+                    .forEach(child -> cluster.hosts.get(ChildGroups.nodeOf(child)).exitsAtOnce = true);
+            return !cluster.state.operation(id).orElseThrow().isRunning();
+        });
+        assertThat(end(id)).isInstanceOf(Operation.Progress.Failed.class);
+        assertThat(RolloutRules.unfinished(cluster.state, cluster.db()).map(Operation::id)).contains(id);
+        assertThat(cluster.commits()).isTrue();
+        cluster.hosts.values().forEach(host -> host.exitsAtOnce = false);
+        assertThat(end(update(2))).isInstanceOf(Operation.Progress.Succeeded.class);
+        assertThat(RolloutRules.unfinished(cluster.state, cluster.db())).isEmpty();
+    }
+
+    @Test
+    void itGivesUpOnACopyThatNeverCatchesUpAndIsCompletedLater() {
+        cluster.hosts.get(B).copy.loading = Integer.MAX_VALUE;
+        long id = update(1);
+        assertThat(end(id)).isInstanceOf(Operation.Progress.Failed.class);
+        assertThat(cluster.now).isGreaterThan(RollingUpdate.MAX_WAIT_MILLIS);
+        cluster.hosts.get(B).copy.loading = 0;
+        cluster.runUntil("it is forgotten", () -> cluster.db().replication().rollout().isEmpty());
+    }
+
+    @Test
+    void aLaterUpdateSupersedesItAndADeletionFailsIt() {
+        long first = update(1);
+        long second = update(2);
+        assertThat(end(first)).isEqualTo(new Operation.Progress.Superseded(second));
+        cluster.apply(new Command.DeleteGroup(DB, OptionalLong.empty(), true));
+        assertThat(cluster.state.operation(second).orElseThrow().progress())
+                .isInstanceOf(Operation.Progress.Failed.class);
+    }
+}
