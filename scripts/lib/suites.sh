@@ -66,7 +66,7 @@ need_prometheus() {
 }
 
 need_full_suites() {
-  need dnsperf:dnsperf faketime:faketime
+  need dnsperf:dnsperf faketime:faketime pgbackrest:pgbackrest
 }
 
 # Fills the cache of test machines. Only the full suites use the newer versions of systemd.

@@ -103,6 +103,10 @@ final class PostgresLab implements AutoCloseable {
                 .start(lab.inNamespace("client", Tool.python(), LEDGER.toString(), "write", address, rows.toString())));
     }
 
+    void stopWriting() {
+        writer.ifPresent(Tool::end);
+    }
+
     GroupCopies await(String what, Predicate<GroupCopies> good) {
         return GroupCopies.await(lab, "db", what, good);
     }
@@ -125,8 +129,12 @@ final class PostgresLab implements AutoCloseable {
 
     /// Its exit code is 0 if no acknowledged row is lost.
     Shell.Ran check() {
+        return check(address);
+    }
+
+    Shell.Ran check(String host) {
         return eventually("the database answers", GroupCopies.LIMIT,
-                () -> lab.onClient(Tool.python(), LEDGER.toString(), "check", address, rows.toString()),
+                () -> lab.onClient(Tool.python(), LEDGER.toString(), "check", host, rows.toString()),
                 ran -> !ran.out().isEmpty());
     }
 

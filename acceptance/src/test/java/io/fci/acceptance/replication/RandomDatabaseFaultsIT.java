@@ -7,6 +7,8 @@ import io.fci.acceptance.Stall;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +24,11 @@ class RandomDatabaseFaultsIT {
 
     private enum Fault {
         POWER_CUT, POWER_CUT_OF_TWO, PARTITION, PAUSE, KILLED_SERVER, WIPED_DISK, MOVE
+    }
+
+    /// Planned actions, and faults that use a resource up.
+    private enum Strain {
+        LONG_TRANSACTION, FULL_DISK, DRAIN, OFFLINE
     }
 
     @ParameterizedTest(name = "with a witness: {0}")
@@ -48,6 +55,87 @@ class RandomDatabaseFaultsIT {
                 }
                 System.out.print(db.check().out());
             });
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void theFirstBackupHasEveryRowAfterFaultsAndPlannedActions() {
+        System.out.println("replay: ./scripts/dev acceptance agents -Dit.test='RandomDatabaseFaultsIT#theFirstBackup*'"
+                + " -Dfci.seed=" + SEED + " -Dfci.faults=" + FAULTS);
+        try (var db = new PostgresLab(false)) {
+            db.explaining(() -> {
+                var backups = new PgBackRest(db);
+                db.create(db.cluster(), "data_from: n1").orFail();
+                db.startWriting();
+                backups.takeBackup(db.awaitComplete().owner());
+                for (int done = 1; done <= FAULTS; done++) {
+                    var copies = db.awaitComplete();
+                    var node = random.nextBoolean() ? copies.owner() : copies.standbys().get(random.nextInt(2));
+                    if (random.nextBoolean()) {
+                        backups.beginBacklog(copies.owner());
+                    }
+                    int choice = random.nextInt(Fault.values().length + Strain.values().length);
+                    if (choice < Fault.values().length) {
+                        System.out.println("fault " + done + ": " + Fault.values()[choice] + " of " + node);
+                        inject(db, Fault.values()[choice], node, copies);
+                    } else {
+                        var strain = Strain.values()[choice - Fault.values().length];
+                        System.out.println("fault " + done + ": " + strain + " of " + node);
+                        inject(db, strain, node, copies);
+                    }
+                    backups.endBacklog();
+                    db.awaitComplete();
+                    db.assertNoRowIsLost();
+                }
+                var last = db.awaitComplete().owner();
+                backups.beginBacklog(last);
+                db.cutPower(List.of(last));
+                backups.endBacklog();
+                db.awaitCommit();
+                db.stopWriting();
+                backups.assertRestoreHasEveryRow(db.await("another copy serves", GroupCopies::isOnline).owner());
+            });
+        }
+    }
+
+    private static void inject(PostgresLab db, Strain strain, String node, GroupCopies copies) {
+        switch (strain) {
+            case LONG_TRANSACTION -> {
+                var end = db.lab.file("end-" + UUID.randomUUID());
+                var job = CompletableFuture.supplyAsync(() -> db.psql(copies.owner(), "begin",
+                        "create temporary table batch (i int)", "do $$ begin for i in 1..100 loop begin"
+                                + " insert into batch values (i); exception when others then null; end; end loop;"
+                                + " while pg_stat_file('" + end
+                                + "', true) is null loop perform pg_sleep(0.1); end loop;"
+                                + " end $$",
+                        "commit"), Thread::startVirtualThread);
+                db.awaitSql(copies.owner(), "count(*) > 0 from pg_stat_activity where wait_event = 'PgSleep'");
+                db.sql(copies.owner(), "checkpoint");
+                copies.standbys()
+                        .forEach(standby -> db.lab.fci("resource", "restart", "db@" + standby + "/pg").orFail());
+                db.awaitCommit();
+                PostgresLab.write(end, "");
+                job.join();
+            }
+            case FULL_DISK -> {
+                var filler = PostgresLab.HOME + "/filler";
+                db.sh(node, "fallocate -l $(($(df --output=avail -B1 " + PostgresLab.HOME + " | tail -n 1) - 4000000)) "
+                        + filler + "; ! cat /dev/zero > " + filler + "2");
+                db.await("it is reported, and is not the primary", now -> now.isOnline() && !now.owner().equals(node)
+                        && (now.says("volume is full") || !now.isComplete()));
+                db.awaitCommit();
+                db.sh(node, "rm " + filler + "*");
+            }
+            case DRAIN -> {
+                db.lab.fci("drain", node).orFail();
+                db.awaitCommit();
+                db.lab.fci("resume", node).orFail();
+            }
+            case OFFLINE -> {
+                db.lab.fci("offline", "db").orFail();
+                db.lab.fci("online", "db").orFail();
+            }
         }
     }
 
@@ -87,7 +175,10 @@ class RandomDatabaseFaultsIT {
                 db.sh("n1", "nft 'add table inet cut; add chain inet cut out { type filter hook output priority 0; };"
                         + " add rule inet cut out ip daddr != " + db.lab.plan.host(100) + " tcp sport 5432 drop'");
                 db.awaitCommit();
+                db.await("both standbys are dropped", _ -> db.history().split("COPY_DROPPED", -1).length > 2);
                 db.cutPower(List.of("n1"));
+                db.await("it waits for n1", copies -> copies.says("may lack the last writes of n1"));
+                db.lab.fci("online", "db", "--node", "n2", "--accept-data-loss").orFail();
                 db.awaitCommit();
                 var checked = db.check();
                 System.out.print(checked.out());
