@@ -48,7 +48,7 @@ public final class CopyObservation {
     public final SortedSet<CopyFacts.Fault> faults = new TreeSet<>();
     public String remarks = "";
     public Optional<FormerData> former = Optional.empty();
-    /// The server is stopping, and its save makes progress. The probe's thread reports it while the driver waits.
+    /// See [CopyStatus#saving]. The probe's thread reports it while the driver waits.
     public volatile boolean saving;
 
     /// Begins with a letter, so that servers take it as a name.

@@ -49,7 +49,8 @@ interface DriverVerbs {
 
     void promote(long term) throws IOException, InterruptedException;
 
-    void demote() throws IOException, InterruptedException;
+    /// @param leavesNode a standby is expected to receive the last writes, and this may be its only chance
+    void demote(boolean leavesNode) throws IOException, InterruptedException;
 
     /// A number that changes while a stopping server makes progress with its save.
     default long savedBytes() {

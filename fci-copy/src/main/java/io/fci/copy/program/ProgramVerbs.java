@@ -140,7 +140,7 @@ final class ProgramVerbs implements DriverVerbs {
     }
 
     @Override
-    public void demote() throws IOException, InterruptedException {
+    public void demote(boolean leavesNode) throws IOException, InterruptedException {
         run(TIMEOUT, "demote", List.of()).require();
     }
 

@@ -223,8 +223,8 @@ final class RedisVerbs implements DriverVerbs {
     }
 
     @Override
-    public void demote() throws IOException, InterruptedException {
-        try (var _ = RedisWritePause.afterReplicasHaveCaughtUp(redis, monotonicNanos)) {
+    public void demote(boolean leavesNode) throws IOException, InterruptedException {
+        try (var _ = RedisWritePause.afterReplicasHaveCaughtUp(redis, leavesNode, monotonicNanos)) {
             follow(Optional.empty());
         }
     }

@@ -1,5 +1,6 @@
 package io.fci.copy.program;
 
+import io.fci.core.replication.MemberPlanner;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -12,8 +13,10 @@ import java.util.regex.Pattern;
 final class RedisWritePause implements AutoCloseable {
     private static final String ALL_REPLICAS_MILLIS = "1000";
     private static final Duration ONE_REPLICA = Duration.ofSeconds(3);
+    /// A replica that takes longer no longer counts as a member.
+    private static final Duration ONE_REPLICA_WHEN_LEAVING = Duration.ofMillis(MemberPlanner.MAX_LAG_MILLIS);
     /// Redis ends the pause itself if this process dies.
-    private static final String MAX_PAUSE_MILLIS = "10000";
+    private static final String MAX_PAUSE_MILLIS = "20000";
     private static final long POLL_MILLIS = 10;
     /// An acknowledgement does not count the request for it.
     private static final long REQUEST_BYTES = 37;
@@ -27,7 +30,7 @@ final class RedisWritePause implements AutoCloseable {
     }
 
     /// The waits are bounded. The final position shows afterwards whether a replica has everything.
-    static RedisWritePause afterReplicasHaveCaughtUp(RedisClient redis, LongSupplier monotonicNanos)
+    static RedisWritePause afterReplicasHaveCaughtUp(RedisClient redis, boolean leavesNode, LongSupplier monotonicNanos)
             throws IOException, InterruptedException {
         var pause = new RedisWritePause(redis);
         var info = redis.info();
@@ -35,8 +38,9 @@ final class RedisWritePause implements AutoCloseable {
             pause.awaitAllReplicas(info.getOrDefault("connected_slaves", "0"));
             pause.begin();
             long began = monotonicNanos.getAsLong();
-            while (pause.paused && areAllBehind(redis.info())
-                    && monotonicNanos.getAsLong() - began < ONE_REPLICA.toNanos()) {
+            long limit = (leavesNode ? ONE_REPLICA_WHEN_LEAVING : ONE_REPLICA).toNanos();
+            while (pause.paused && areAllBehind(redis.info(), leavesNode)
+                    && monotonicNanos.getAsLong() - began < limit) {
                 Thread.sleep(POLL_MILLIS);
             }
         }
@@ -61,11 +65,12 @@ final class RedisWritePause implements AutoCloseable {
         }
     }
 
-    /// False without replicas, because waiting would not help.
-    private static boolean areAllBehind(Map<String, String> info) {
+    /// @param expectsReplica waiting helps even if none is connected
+    private static boolean areAllBehind(Map<String, String> info, boolean expectsReplica) {
         long end = Long.parseLong(info.getOrDefault("master_repl_offset", "0"));
         return info.values().stream().flatMap(value -> REPLICA.matcher(value).results())
-                .mapToLong(replica -> Long.parseLong(replica.group(1))).max().orElse(end) < end - REQUEST_BYTES;
+                .mapToLong(replica -> Long.parseLong(replica.group(1))).max()
+                .orElse(expectsReplica ? Long.MIN_VALUE : end) < end - REQUEST_BYTES;
     }
 
     @Override

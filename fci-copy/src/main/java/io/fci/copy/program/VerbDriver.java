@@ -212,7 +212,7 @@ public final class VerbDriver implements CopyDriver {
 
     private Optional<Callable<Runnable>> next(CopyGoal goal, CopyGoal.Task task) {
         if (promoted && !(task instanceof CopyGoal.Lead)) {
-            return demote();
+            return demote(goal.needed());
         }
         if (goal.adopt() && seen.dataId.isEmpty()) {
             return verb(verbs::adopt, () -> {});
@@ -228,12 +228,12 @@ public final class VerbDriver implements CopyDriver {
         return task instanceof CopyGoal.Lead lead ? lead(lead) : follow(task);
     }
 
-    private Optional<Callable<Runnable>> demote() {
+    private Optional<Callable<Runnable>> demote(boolean leavesNode) {
         long ending = term;
         boolean needsEnd = asynchronous;
         achieved = Optional.empty();
         return Optional.of(() -> {
-            demoteOrStop();
+            demoteOrStop(leavesNode);
             var end = needsEnd ? Optional.of(finalPosition(ending, verbs.status())) : Optional.<FinalPosition>empty();
             return () -> {
                 promoted = false;
@@ -246,13 +246,17 @@ public final class VerbDriver implements CopyDriver {
     }
 
     /// A kill would lose what the server has not saved.
-    private void demoteOrStop() throws IOException, InterruptedException {
+    private void demoteOrStop(boolean leavesNode) throws IOException, InterruptedException {
+        // The verb has its own timeout, which is longer than the daemon's.
+        seen.saving = leavesNode;
         try {
-            verbs.demote();
+            verbs.demote(leavesNode);
         } catch (ServerRefusal e) {
             System.err.println("fci-copy: stopping a primary that refuses its demotion: " + e.getMessage());
             terminate();
             throw e;
+        } finally {
+            seen.saving = false;
         }
     }
 

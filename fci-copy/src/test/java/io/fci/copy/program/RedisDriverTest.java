@@ -10,6 +10,8 @@ import io.fci.copy.testing.Await;
 import io.fci.copy.testing.Installation;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.FinalPosition.Persistence;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -182,6 +184,21 @@ class RedisDriverTest {
         } finally {
             writer.cancel();
         }
+    }
+
+    @Test
+    void aPrimaryThatLeavesItsNodeWaitsForAStandbyToReconnect() throws Exception {
+        group.start(n1, "first");
+        group.attach(n2.start());
+        n2.seal();
+        group.put(n1, "last");
+        n1.needed = true;
+        n1.order(new CopyGoal.Seal());
+        n1.await("asks for more time", CopyStatus::saving);
+        n2.order(group.follow());
+        var end = n1.seal().details().end().orElseThrow();
+        assertThat(end.isReachedBy(n2.seal().offer().orElseThrow())).isTrue();
+        assertThat(group.keys(n2)).contains("last");
     }
 
     @ParameterizedTest

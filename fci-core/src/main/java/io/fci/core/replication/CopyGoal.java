@@ -11,7 +11,8 @@ import java.util.List;
 /// @param retiredRun a run of the server that must never be the primary again; may be empty
 /// @param discard a data ID whose data an operator has given up; may be empty
 /// @param protectsUnlogged an adoption must not empty unlogged tables
-/// @param needed commits or a promotion cannot do without this standby
+/// @param needed commits or a promotion cannot do without this standby, or this asynchronous primary has to hand its
+///        last writes over before its node leaves
 public record CopyGoal(Task task, Replication.Secret secret, List<String> peers, boolean adopt, String retiredRun,
         String discard, boolean protectsUnlogged, boolean needed) {
     public CopyGoal {

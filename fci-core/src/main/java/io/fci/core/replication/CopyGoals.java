@@ -2,6 +2,7 @@ package io.fci.core.replication;
 
 import io.fci.core.placement.AdoptionCheck;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -38,13 +39,27 @@ public final class CopyGoals {
     }
 
     private static boolean isNeeded(State state, Group group, NodeName self) {
-        if (CopyStates.policy(group).asynchronous() || group.owner().isEmpty()) {
-            return CopyStates.policy(group).asynchronous() && group.deferredStart().isPresent();
+        if (CopyStates.policy(group).asynchronous()) {
+            return CopyStates.isIn(state, group, self, CopyReport.Phase.PRIMARY)
+                    ? handsOver(state, group, self)
+                    : group.deferredStart().isPresent();
+        }
+        if (group.owner().isEmpty()) {
+            return false;
         }
         long others = group.replication().members().keySet().stream()
                 .filter(node -> !node.equals(self) && CopyStates.absence(state, group, node).isEmpty()).count();
         // The primary is no standby, so it counts as absent.
         return others + 1 < CopyStates.minCopies(state, group);
+    }
+
+    /// A move can fail and be repeated, but a shutdown may take the last writes with it.
+    private static boolean handsOver(State state, Group group, NodeName self) {
+        return group.owner().filter(owner -> owner.node().equals(self)).isPresent()
+                && state.nodes().get(self).pauseState().paused().isPresent()
+                && group.replication().copies().entrySet().stream()
+                        .anyMatch(copy -> copy.getValue().standing().isIntact()
+                                && CopyStates.isIn(state, group, copy.getKey(), CopyReport.Phase.STANDBY));
     }
 
     private static CopyGoal.Task lead(Group group, NodeName self, List<NodeName> nodes, boolean leaving) {

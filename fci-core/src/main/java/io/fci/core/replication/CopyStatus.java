@@ -14,7 +14,7 @@ import java.util.SortedMap;
 /// @param trouble why the server does not work; empty if it does
 /// @param details with the exact backlog
 /// @param primary present once the promotion is complete
-/// @param saving the server is stopping, and its save makes progress
+/// @param saving the server is stopping, and its save makes progress; or it waits for a standby to get its last writes
 public record CopyStatus(String run, CopyReport.Phase phase, String dataId, CopyPosition position,
         Optional<CopyReport.Offer> offer, String trouble, CopyReport.Details details, Optional<Primary> primary,
         boolean saving) {

@@ -58,6 +58,19 @@ class MemberTest {
     }
 
     @Test
+    void aDemotionWaitsLongerOnAPausedNodeWhileAStandbyIsIntact() {
+        create(true);
+        assertThat(CopyGoals.of(cluster.state, cluster.db(), A, CopyGoals.RoleStep.STOPPED).needed()).isFalse();
+        cluster.apply(new Command.DrainNode(A, "work", Optional.empty(), true, false, Drain.DEFAULT_PARALLEL));
+        assertThat(CopyGoals.of(cluster.state, cluster.db(), A, CopyGoals.RoleStep.STOPPED).needed()).isTrue();
+        List.of(B, C).forEach(node -> copy(node).lags = true);
+        copy(A).write();
+        cluster.runFor(11_000);
+        assertThat(cluster.owner(DB)).contains(A);
+        assertThat(CopyGoals.of(cluster.state, cluster.db(), A, CopyGoals.RoleStep.STOPPED).needed()).isFalse();
+    }
+
+    @Test
     void aPausedStandbyWithTheMostDataTakesOver() {
         create(true);
         cluster.apply(new Command.DrainNode(C, "work", Optional.empty(), true, false, Drain.DEFAULT_PARALLEL));
