@@ -10,6 +10,7 @@ import io.fci.copy.wire.LayoutFacts;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
@@ -30,7 +31,7 @@ class PgUserDataTest {
     private final TestCopy n1 = group.addCopy();
     private final TestCopy n2 = group.addCopy();
 
-    private static LayoutFacts facts(TestCopy copy, boolean source) throws Exception {
+    private static LayoutFacts facts(TestCopy copy, boolean source) throws IOException, InterruptedException {
         return CopyWire.layout(copy.checkLayout(source).require());
     }
 

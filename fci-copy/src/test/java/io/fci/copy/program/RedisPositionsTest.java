@@ -38,7 +38,7 @@ class RedisPositionsTest {
         return positions.observe(info, APPEND_ONLY, false, 0);
     }
 
-    private CopyPosition stored() throws Exception {
+    private CopyPosition stored() throws IOException, InterruptedException {
         positions.store();
         return RedisPositionFile.parse(Files.readString(directory.resolve(RedisPositionFile.NAME)), "group").stored();
     }
