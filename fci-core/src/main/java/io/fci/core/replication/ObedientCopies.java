@@ -40,7 +40,7 @@ public final class ObedientCopies {
         var withoutData = last.map(CopyReport::phase).filter(each -> each != Phase.PRIMARY).orElse(Phase.EMPTY);
         var phase = owns ? Phase.PRIMARY : dataId.isEmpty() ? withoutData : Phase.STANDBY;
         var current = CopyStates.report(state, group, node);
-        var offer = Optional.of(offer(group, current)).filter(_ -> group.owner().isEmpty());
+        var offer = Optional.of(offer(state, group, current)).filter(_ -> group.owner().isEmpty());
         var volume = current.map(report -> report.details().volume()).orElse(CopyReport.Volume.WORKS);
         var term = group.replication().term();
         // Any other new run would count as a restart.
@@ -57,11 +57,15 @@ public final class ObedientCopies {
     }
 
     /// In a planned change, a copy has reached the demoted primary's final position, unless it has offered another.
-    private static CopyReport.Offer offer(Group group, Optional<CopyReport> current) {
+    private static CopyReport.Offer offer(State state, Group group, Optional<CopyReport> current) {
+        // The last primary of an asynchronous group would win a tie of unknown positions.
+        var common = CopyStates.keepsLastWrites(state, group)
+                ? new CopyPosition(group.replication().term().number(), 0)
+                : CopyPosition.UNKNOWN;
         return group.replication().term().end().map(end -> {
             var position = end.isKnown() ? end.position() : new CopyPosition(end.position().term(), 0);
             return current.flatMap(CopyReport::offer).orElse(new CopyReport.Offer(position, 0));
-        }).orElse(new CopyReport.Offer(CopyPosition.UNKNOWN, 0));
+        }).orElse(new CopyReport.Offer(common, 0));
     }
 
     private static Optional<Command> changeOfSet(State state, Group group, NodeName owner) {
