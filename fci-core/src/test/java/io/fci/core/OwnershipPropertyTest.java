@@ -15,6 +15,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -233,15 +234,21 @@ class OwnershipPropertyTest {
         }
     }
 
-    /// Operators command only the parent. Copies stay online until the primary role has stopped.
+    /// Operators command only the parent. Copies stay online until the primary role has stopped and, in an
+    /// asynchronous group, until the former primary has reported its final position.
     private static void assertChildrenFollow(History.Moment moment, Group parent) {
         boolean online = parent.desired() == Group.Desired.ONLINE || parent.owner().isPresent();
         var wanted = ChildGroups.wantedNodes(moment.after(), parent);
+        boolean demoting = CopyStates.keepsLastWrites(moment.after(), parent) && CopyStates
+                .undemoted(moment.after(), parent).filter(node -> moment.after().nodes().get(node).reports())
+                .isPresent();
         for (var child : ChildGroups.of(moment.after(), parent)) {
             var node = ChildGroups.nodeOf(child);
+            boolean stays = demoting && moment.before().group(child.name())
+                    .filter(before -> before.desired() == Group.Desired.ONLINE).isPresent();
             boolean primary = parent.owner().map(Owned::node).equals(Optional.of(node));
             assertThat(child.desired() == Group.Desired.ONLINE).as(() -> child.name() + " " + moment)
-                    .isEqualTo(primary || (online && wanted.contains(node)));
+                    .isEqualTo(primary || stays || (online && wanted.contains(node)));
         }
     }
 
