@@ -10,7 +10,7 @@ import io.fci.core.command.UpdateMask;
 import io.fci.core.state.Access;
 import io.fci.core.state.AddressRoute;
 import io.fci.core.state.AddressRouting;
-import io.fci.core.state.Adoption;
+import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.ClusterSettings;
 import io.fci.core.state.Conditions;
@@ -74,7 +74,7 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.ResourceState;
-import io.fci.core.state.Standing;
+import io.fci.core.state.CopyStanding;
 import io.fci.core.state.State;
 import io.fci.core.state.StopReason;
 import io.fci.core.state.SuspensionState;
@@ -636,8 +636,8 @@ public final class CoreRandom {
                 new Replication.Secret(text()), maybe(this::adoption), maybeNatural());
     }
 
-    private Adoption adoption() {
-        return new Adoption(flag(), flag());
+    private AdoptionTerms adoption() {
+        return new AdoptionTerms(flag(), flag());
     }
 
     private CopyFacts copyFacts() {
@@ -648,7 +648,8 @@ public final class CoreRandom {
 
     private Copy copy() {
         return new Copy(of(Copy.Membership.values()), text(), maybe(this::message), maybe(this::text),
-                maybe(this::copyReport), natural(), new Standing(of(Standing.Level.values()), natural(), text()));
+                maybe(this::copyReport), natural(),
+                new CopyStanding(of(CopyStanding.Level.values()), natural(), text()));
     }
 
     private CopyReport copyReport() {

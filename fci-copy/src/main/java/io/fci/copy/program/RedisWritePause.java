@@ -1,6 +1,6 @@
 package io.fci.copy.program;
 
-import io.fci.core.replication.MemberPlanner;
+import io.fci.core.state.CopyStanding;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +14,7 @@ final class RedisWritePause implements AutoCloseable {
     private static final String ALL_REPLICAS_MILLIS = "1000";
     private static final Duration ONE_REPLICA = Duration.ofSeconds(3);
     /// A replica that takes longer no longer counts as a member.
-    private static final Duration ONE_REPLICA_WHEN_LEAVING = Duration.ofMillis(MemberPlanner.MAX_LAG_MILLIS);
+    private static final Duration ONE_REPLICA_WHEN_LEAVING = Duration.ofMillis(CopyStanding.MAX_LAG_MILLIS);
     /// Redis ends the pause itself if this process dies.
     private static final String MAX_PAUSE_MILLIS = "20000";
     private static final long POLL_MILLIS = 10;

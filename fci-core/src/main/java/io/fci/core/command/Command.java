@@ -1,7 +1,7 @@
 package io.fci.core.command;
 
 import io.fci.core.state.Access;
-import io.fci.core.state.Adoption;
+import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.CopyFacts;
@@ -78,27 +78,27 @@ public sealed interface Command {
 
     /// @param lacks what nodes said beforehand that they lack of it
     record CreateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, Group.Desired desired,
-            SortedMap<NodeName, List<Lack>> lacks, Adoption adoption) implements Command {
+            SortedMap<NodeName, List<Lack>> lacks, AdoptionTerms adoption) implements Command {
         public CreateGroup {
             labels = Sorted.copyOf(labels);
             lacks = Sorted.copyOf(lacks);
         }
 
         public CreateGroup(GroupName group, GroupSpec spec, SortedMap<String, String> labels, Group.Desired desired) {
-            this(group, spec, labels, desired, Sorted.empty(), Adoption.LOSSLESS);
+            this(group, spec, labels, desired, Sorted.empty(), AdoptionTerms.LOSSLESS);
         }
 
         public CreateGroup withLacks(SortedMap<NodeName, List<Lack>> found) {
             return new CreateGroup(group, spec, labels, desired, found, adoption);
         }
 
-        public CreateGroup with(Adoption accepted) {
+        public CreateGroup with(AdoptionTerms accepted) {
             return new CreateGroup(group, spec, labels, desired, lacks, accepted);
         }
 
         @Override
         public Optional<Feature> needs() {
-            if (!adoption.equals(Adoption.LOSSLESS)) {
+            if (!adoption.equals(AdoptionTerms.LOSSLESS)) {
                 return Optional.of(Feature.CHECKED_ADOPTIONS);
             }
             return spec.needs().or(() -> lacks.isEmpty() ? Optional.empty() : Optional.of(Feature.LACKS));

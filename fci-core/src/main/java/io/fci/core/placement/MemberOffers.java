@@ -10,7 +10,7 @@ import io.fci.core.state.Group;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
-import io.fci.core.state.Standing;
+import io.fci.core.state.CopyStanding;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
@@ -77,7 +77,7 @@ public final class MemberOffers {
 
     private boolean mayHaveData(NodeName node) {
         return ChildGroups.on(state, group, node).isPresent() && !copy(node).isKept()
-                && copy(node).standing().level() != Standing.Level.EMPTY
+                && copy(node).standing().level() != CopyStanding.Level.EMPTY
                 && copy(node).report().filter(report -> report.phase() != CopyReport.Phase.EMPTY).isPresent();
     }
 

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /// Plans how a changed definition reaches the children of a group: node by node, and no further than the first failure.
 public final class RollingUpdate {
@@ -155,5 +156,19 @@ public final class RollingUpdate {
                 .best(state, dependant.name(), dependant.spec(), List.of(dependant.owner().orElseThrow().node()))
                 .filter(_ -> dependant.spec().startsByItself() && RequirementResults.hold(state, dependant).isEmpty()
                         && StartOrder.firstNotOnline(state, dependant.spec()).isEmpty());
+    }
+
+    /// The rollout that is running, or that has failed and has not been completed since.
+    public static Optional<Operation> unfinished(State state, Group parent) {
+        return state.operation(parent.replication().rollout().orElse(-1))
+                .filter(operation -> operation.isRunning() || (operation.progress() instanceof Operation.Progress.Failed
+                        && awaited(state, parent).anyMatch(child -> isOutdated(parent, child)
+                                || CopyStates.failure(child).isPresent())));
+    }
+
+    /// The copies for which the operation of a rollout waits.
+    public static Stream<Group> awaited(State state, Group parent) {
+        return ChildGroups.of(state, parent).stream().filter(child -> counts(state, child)
+                && !(isOutdated(parent, child) && isPostponed(state, parent, child)));
     }
 }

@@ -2,9 +2,9 @@ package io.fci.core.replication;
 
 import io.fci.core.command.Command;
 import io.fci.core.state.ChildGroups;
-import io.fci.core.state.Copy;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.CopyStanding;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 /// Decides, on the owner, which asynchronous standbys are intact, and which have fallen behind. One instance serves one
 /// epoch. Times are as in [SetPlanner].
 public final class MemberPlanner {
-    public static final long MAX_LAG_MILLIS = 10_000;
     /// Lower than the limit, so that a standby near it is not confirmed and dropped in turn.
     private static final long MAX_JOIN_LAG_MILLIS = 5_000;
 
@@ -31,11 +30,6 @@ public final class MemberPlanner {
     private long receivedAt;
 
     private record Mark(String run, long offset, long since) {}
-
-    public static boolean mayDrop(Copy copy) {
-        return copy.report().isPresent() && !copy.isKept()
-                && (copy.standing().isMember() || copy.standing().isRecent());
-    }
 
     /// Takes a status that has just arrived. One of a server that does not answer has old positions.
     void observe(CopyStatus status, long epoch, long now) {
@@ -68,7 +62,7 @@ public final class MemberPlanner {
         return standbys.stream().filter(node -> verdicts.containsKey(node) && verdicts.get(node)
                 .map(run -> !replication.copy(node).standing().isIntact()
                         && streaming(state, group, node).filter(report -> report.run().equals(run)).isPresent())
-                .orElse(mayDrop(replication.copy(node)))).findFirst()
+                .orElse(replication.copy(node).mayBeDropped())).findFirst()
                 .map(node -> new Command.SetMember(group.name(), node, replication.version(), verdicts.get(node)));
     }
 
@@ -90,7 +84,7 @@ public final class MemberPlanner {
         verdicts.remove(node);
         if (reached >= mark.offset() && lagMillis < MAX_JOIN_LAG_MILLIS) {
             verdicts.put(node, Optional.of(run));
-        } else if (lagMillis >= MAX_LAG_MILLIS || isDrained(state, group, node)) {
+        } else if (lagMillis >= CopyStanding.MAX_LAG_MILLIS || isDrained(state, group, node)) {
             verdicts.put(node, Optional.empty());
         }
         marks.put(node, reached >= mark.offset() ? fresh : mark);

@@ -3,10 +3,10 @@ package io.fci.core.rules;
 import io.fci.core.command.Command;
 import io.fci.core.command.Refusal;
 import io.fci.core.placement.MemberOffers;
-import io.fci.core.replication.MemberPlanner;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Copy;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.CopyStanding;
 import io.fci.core.state.Event;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.FinalPosition;
@@ -15,14 +15,13 @@ import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Replication;
-import io.fci.core.state.Standing;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.Times;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// Keeps the [Standing] of the copies of an asynchronous group.
+/// Keeps the [CopyStanding] of the copies of an asynchronous group.
 final class MemberRules {
     private MemberRules() {}
 
@@ -36,7 +35,7 @@ final class MemberRules {
                 && hasRestarted(group, copy.report().orElseThrow(), report) ? next.as(Copy.Membership.NONE, "") : next;
     }
 
-    private static Standing standing(State state, Group group, NodeName node, CopyReport report) {
+    private static CopyStanding standing(State state, Group group, NodeName node, CopyReport report) {
         var copy = group.replication().copy(node);
         var standing = copy.standing();
         if (!CopyStates.keepsLastWrites(state, group)) {
@@ -45,15 +44,15 @@ final class MemberRules {
         boolean unread = report.dataId().isEmpty()
                 && (report.phase() == CopyReport.Phase.STARTING || report.phase() == CopyReport.Phase.STOPPED);
         if (report.dataId().isEmpty() && (!unread || copy.report().isEmpty())) {
-            return new Standing(Standing.Level.EMPTY, 0, "");
+            return new CopyStanding(CopyStanding.Level.EMPTY, 0, "");
         }
-        if (!unread && (standing.level() == Standing.Level.EMPTY || copy.report().isEmpty()
+        if (!unread && (standing.level() == CopyStanding.Level.EMPTY || copy.report().isEmpty()
                 || !(standing.dataId().isEmpty() || standing.dataId().equals(report.dataId())))) {
-            return new Standing(Standing.Level.BEHIND, 0, "");
+            return new CopyStanding(CopyStanding.Level.BEHIND, 0, "");
         }
         if (standing.isRecent() && copy.persistence() != FinalPosition.Persistence.ALWAYS
                 && hasRestarted(group, copy.report().orElseThrow(), report)) {
-            return standing.at(standing.isMember() ? Standing.Level.MEMBER : Standing.Level.BEHIND);
+            return standing.at(standing.isMember() ? CopyStanding.Level.MEMBER : CopyStanding.Level.BEHIND);
         }
         return standing;
     }
@@ -78,12 +77,13 @@ final class MemberRules {
         }
         if (confirmed.isPresent() && !copy.standing().isIntact()) {
             turn.put(group.withReplication(replication.with(c.node(), copy.with(
-                    new Standing(Standing.Level.INTACT, replication.term().number(), confirmed.get().dataId())))));
+                    new CopyStanding(CopyStanding.Level.INTACT, replication.term().number(),
+                            confirmed.get().dataId())))));
             CopyRules.event(turn, Event.Severity.INFO, EventCode.COPY_CAUGHT_UP, group, c.node(),
                     MessageCode.COPY_CAUGHT_UP);
-        } else if (confirmed.isEmpty() && MemberPlanner.mayDrop(copy)) {
+        } else if (confirmed.isEmpty() && copy.mayBeDropped()) {
             turn.put(group.withReplication(
-                    replication.with(c.node(), copy.with(copy.standing().at(Standing.Level.BEHIND)))));
+                    replication.with(c.node(), copy.with(copy.standing().at(CopyStanding.Level.BEHIND)))));
             boolean runs = CopyStates.isIn(turn.state(), group, c.node(), CopyReport.Phase.STANDBY);
             CopyRules.event(turn, runs ? Event.Severity.WARNING : Event.Severity.INFO, EventCode.COPY_DROPPED, group,
                     c.node(), MessageCode.COPY_DROPPED, dropReason(turn.state(), c.node(), runs));
@@ -92,7 +92,7 @@ final class MemberRules {
 
     private static Message dropReason(State state, NodeName node, boolean runs) {
         if (runs) {
-            return MessageCode.COPY_BEHIND.of(Times.period(MemberPlanner.MAX_LAG_MILLIS));
+            return MessageCode.COPY_BEHIND.of(Times.period(CopyStanding.MAX_LAG_MILLIS));
         }
         if (state.nodes().get(node).pauseState().paused().isPresent()) {
             return MessageCode.COPY_DRAINED.of();
@@ -106,8 +106,10 @@ final class MemberRules {
         var node = group.owner().orElseThrow().node();
         var copy = replication.copy(node);
         return copy.standing().dataId().isEmpty()
-                ? replication.with(node, copy.with(new Standing(
-                        copy.standing().equals(Standing.UNCONFIRMED) ? Standing.Level.INTACT : copy.standing().level(),
+                ? replication.with(node, copy.with(new CopyStanding(
+                        copy.standing().equals(CopyStanding.UNCONFIRMED)
+                                ? CopyStanding.Level.INTACT
+                                : copy.standing().level(),
                         replication.term().number(), copy.dataId())))
                 : replication;
     }
@@ -126,7 +128,7 @@ final class MemberRules {
         var copy = next.copy(winner);
         return copy.standing().isMember()
                 ? next
-                : next.with(winner, copy.with(copy.standing().at(Standing.Level.MEMBER)));
+                : next.with(winner, copy.with(copy.standing().at(CopyStanding.Level.MEMBER)));
     }
 
     /// The new primary is the only member.
@@ -135,25 +137,26 @@ final class MemberRules {
             return replication;
         }
         var next = map(replication, standing -> standing.isMember()
-                ? standing.at(standing.isIntact() ? Standing.Level.REJOINING : Standing.Level.BEHIND)
+                ? standing.at(standing.isIntact() ? CopyStanding.Level.REJOINING : CopyStanding.Level.BEHIND)
                 : standing);
         var copy = next.copy(primary);
-        return next.with(primary, copy.with(new Standing(Standing.Level.INTACT, next.term().number(), copy.dataId())));
+        return next.with(primary,
+                copy.with(new CopyStanding(CopyStanding.Level.INTACT, next.term().number(), copy.dataId())));
     }
 
     /// No primary judges the copies of a synchronous group, which may become asynchronous again.
     static Replication forget(Replication replication) {
-        return map(replication, _ -> Standing.UNCONFIRMED);
+        return map(replication, _ -> CopyStanding.UNCONFIRMED);
     }
 
     /// The group still waits for the copies that start on the recovered nodes, and keeps the others.
     static Replication recovered(State state, Group group, Replication replication) {
         return CopyStates.keepsLastWrites(state, group)
-                ? map(replication, _ -> Standing.UNCONFIRMED.at(Standing.Level.BEHIND))
+                ? map(replication, _ -> CopyStanding.UNCONFIRMED.at(CopyStanding.Level.BEHIND))
                 : replication;
     }
 
-    private static Replication map(Replication replication, UnaryOperator<Standing> change) {
+    private static Replication map(Replication replication, UnaryOperator<CopyStanding> change) {
         var next = replication;
         for (var node : replication.copies().keySet()) {
             next = next.with(node, next.copy(node).with(change.apply(next.copy(node).standing())));

@@ -16,7 +16,6 @@ import io.fci.core.status.Times;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /// The operation of an update that restarts the copies of replicated data. It only observes the [RollingUpdate], so it
 /// blocks no other operation of the group.
@@ -59,28 +58,15 @@ public final class RolloutRules {
         Operations.end(turn, parent.replication().rollout(), new Operation.Progress.Failed(why));
     }
 
-    /// The rollout that is running, or that has failed and has not been completed since.
-    public static Optional<Operation> unfinished(State state, Group parent) {
-        return state.operation(parent.replication().rollout().orElse(-1))
-                .filter(operation -> operation.isRunning() || (operation.progress() instanceof Operation.Progress.Failed
-                        && awaited(state, parent).anyMatch(child -> RollingUpdate.isOutdated(parent, child)
-                                || CopyStates.failure(child).isPresent())));
-    }
-
-    private static Stream<Group> awaited(State state, Group parent) {
-        return ChildGroups.of(state, parent).stream().filter(child -> RollingUpdate.counts(state, child)
-                && !(RollingUpdate.isOutdated(parent, child) && RollingUpdate.isPostponed(state, parent, child)));
-    }
-
     private static boolean isComplete(State state, Group parent) {
-        return awaited(state, parent).allMatch(
+        return RollingUpdate.awaited(state, parent).allMatch(
                 child -> !RollingUpdate.isOutdated(parent, child) && RollingUpdate.isReady(state, parent, child));
     }
 
     /// Why copies that run hold the rollout up. It still continues if that ends.
     private static Optional<Message> stall(Turn turn, Group parent) {
         var state = turn.state();
-        for (var child : awaited(state, parent).toList()) {
+        for (var child : RollingUpdate.awaited(state, parent).toList()) {
             var node = ChildGroups.nodeOf(child);
             if (RollingUpdate.isOutdated(parent, child)) {
                 if (isOnlyOneLeft(state, parent, child) && RollingUpdate.wouldLoseWrites(state, parent, node)) {
@@ -101,7 +87,7 @@ public final class RolloutRules {
     private static boolean isOnlyOneLeft(State state, Group parent, Group child) {
         return GroupStates.of(parent) == GroupStates.GroupState.ONLINE
                 && parent.owner().map(Ownership.Owned::node).equals(Optional.of(ChildGroups.nodeOf(child)))
-                && awaited(state, parent).allMatch(other -> other.equals(child)
+                && RollingUpdate.awaited(state, parent).allMatch(other -> other.equals(child)
                         || (!RollingUpdate.isOutdated(parent, other) && RollingUpdate.isReady(state, parent, other)));
     }
 
@@ -110,7 +96,7 @@ public final class RolloutRules {
         var updated = ChildGroups.of(state, parent).stream().filter(child -> !RollingUpdate.isOutdated(parent, child))
                 .toList();
         var counted = updated.stream().filter(child -> RollingUpdate.counts(state, child)).toList();
-        if (counted.isEmpty() && awaited(state, parent).findAny().isPresent()) {
+        if (counted.isEmpty() && RollingUpdate.awaited(state, parent).findAny().isPresent()) {
             return updated.stream().filter(child -> child.lastOwner().isPresent()).map(ChildGroups::nodeOf).findFirst()
                     .map(node -> MessageCode.COPY_FAILED_ON.of(node, state.nodes().get(node).isUp()
                             ? MessageCode.COPY_DRAINED.of()

@@ -9,9 +9,9 @@ import java.util.Optional;
 /// @param discard the data ID that an operator has ordered to be replaced
 /// @param reportedAt cluster time
 public record Copy(Membership membership, String dataId, Optional<Message> reason, Optional<String> discard,
-        Optional<CopyReport> report, long reportedAt, Standing standing) {
+        Optional<CopyReport> report, long reportedAt, CopyStanding standing) {
     public static final Copy NONE = new Copy(Membership.NONE, "", Optional.empty(), Optional.empty(),
-            Optional.empty(), 0, Standing.UNCONFIRMED);
+            Optional.empty(), 0, CopyStanding.UNCONFIRMED);
 
     /// The names are stored.
     public enum Membership {
@@ -53,7 +53,7 @@ public record Copy(Membership membership, String dataId, Optional<Message> reaso
                 .equals(id)), Optional.of(next), now, standing);
     }
 
-    public Copy with(Standing next) {
+    public Copy with(CopyStanding next) {
         return new Copy(membership, dataId, reason, discard, report, reportedAt, next);
     }
 
@@ -64,5 +64,10 @@ public record Copy(Membership membership, String dataId, Optional<Message> reaso
 
     public boolean isPersistent() {
         return persistence() != FinalPosition.Persistence.NONE;
+    }
+
+    /// Whether the log still counts on the data of this asynchronous copy.
+    public boolean mayBeDropped() {
+        return report.isPresent() && !isKept() && (standing.isMember() || standing.isRecent());
     }
 }

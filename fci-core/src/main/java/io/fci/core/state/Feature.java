@@ -153,7 +153,7 @@ public enum Feature {
     /// Bringing a group online lifts the blocks that work outside the lease has put on its copies.
     UNBLOCKED_COPIES(5),
     /// A working asynchronous primary is not moved to a copy that does not stream, and its successor in a planned
-    /// change must have reached its [FinalPosition]. After a failure, the [Standing] of each copy decides.
+    /// change must have reached its [FinalPosition]. After a failure, the [CopyStanding] of each copy decides.
     LOSSLESS_SWITCHOVERS(5),
     /// The last standby of an asynchronous group is not rebuilt while another one is.
     ONE_STANDBY_KEEPS_ITS_DATA(5),
@@ -170,7 +170,7 @@ public enum Feature {
     SELF_FENCE_REASON(5),
     /// Copies report [CopyFacts], and a primary that cannot store data moves if other copies can.
     COPY_FACTS(5),
-    /// A new group checks what its [Adoption] would lose.
+    /// A new group checks what its adoption would lose, and keeps its [AdoptionTerms].
     CHECKED_ADOPTIONS(5),
     /// An update that restarts the copies of replicated data has an operation.
     ROLLOUT_OPERATIONS(5);

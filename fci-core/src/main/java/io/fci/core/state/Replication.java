@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /// @param adoption present until a group whose adoption is checked has adopted its data
 /// @param rollout the operation of the last update that restarts copies. The group's own operation changes meanwhile
 public record Replication(SortedMap<NodeName, Copy> copies, long version, Term term, Secret secret,
-        Optional<Adoption> adoption, OptionalLong rollout) {
+        Optional<AdoptionTerms> adoption, OptionalLong rollout) {
     public static final Replication NONE = new Replication(Sorted.empty(), 0,
             Term.of(0, ""), Secret.NONE, Optional.empty(), OptionalLong.empty());
 
@@ -100,7 +100,7 @@ public record Replication(SortedMap<NodeName, Copy> copies, long version, Term t
         return new Replication(copies, version, term, next, adoption, rollout);
     }
 
-    public Replication withAdoption(Optional<Adoption> next) {
+    public Replication withAdoption(Optional<AdoptionTerms> next) {
         return new Replication(copies, version, term, secret, next, rollout);
     }
 

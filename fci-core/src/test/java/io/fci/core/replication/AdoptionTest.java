@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.command.Command;
 import io.fci.core.placement.Verdicts;
-import io.fci.core.state.Adoption;
+import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.FormerData;
 import io.fci.core.state.Group;
@@ -32,7 +32,7 @@ class AdoptionTest {
 
     private String create(boolean acceptDataLoss) {
         cluster.apply(new Command.CreateGroup(DB, ToyCluster.database(List.of(), OptionalInt.empty(), false, 0),
-                Sorted.empty(), Group.Desired.ONLINE).with(new Adoption(false, acceptDataLoss)));
+                Sorted.empty(), Group.Desired.ONLINE).with(new AdoptionTerms(false, acceptDataLoss)));
         cluster.runFor(5_000);
         return Wording.of(Verdicts.idle(cluster.state, cluster.db()));
     }

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.explain.Explain;
-import io.fci.core.rules.RolloutRules;
+import io.fci.core.placement.RollingUpdate;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Drain;
 import io.fci.core.state.FinalPosition;
@@ -93,7 +93,7 @@ class MemberTest {
         cluster.update(DB, ToyCluster.database(List.of(), OptionalInt.empty(), true, 1));
         cluster.runFor(5_000);
         assertThat(copy(A).status().run()).isEqualTo(run);
-        assertThat(RolloutRules.unfinished(cluster.state, cluster.db()).orElseThrow().progress())
+        assertThat(RollingUpdate.unfinished(cluster.state, cluster.db()).orElseThrow().progress())
                 .isInstanceOf(Operation.Progress.Failed.class);
     }
 

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.placement.RollingUpdate;
-import io.fci.core.rules.RolloutRules;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Operation;
 import java.util.List;
@@ -64,11 +63,11 @@ class RolloutTest {
             return !cluster.state.operation(id).orElseThrow().isRunning();
         });
         assertThat(end(id)).isInstanceOf(Operation.Progress.Failed.class);
-        assertThat(RolloutRules.unfinished(cluster.state, cluster.db()).map(Operation::id)).contains(id);
+        assertThat(RollingUpdate.unfinished(cluster.state, cluster.db()).map(Operation::id)).contains(id);
         assertThat(cluster.commits()).isTrue();
         cluster.hosts.values().forEach(host -> host.exitsAtOnce = false);
         assertThat(end(update(2))).isInstanceOf(Operation.Progress.Succeeded.class);
-        assertThat(RolloutRules.unfinished(cluster.state, cluster.db())).isEmpty();
+        assertThat(RollingUpdate.unfinished(cluster.state, cluster.db())).isEmpty();
     }
 
     @Test

@@ -2,8 +2,8 @@ package io.fci.api.codec;
 
 import io.fci.core.explain.CopySummary;
 import io.fci.core.explain.CopyView;
+import io.fci.core.placement.RollingUpdate;
 import io.fci.core.replication.CopyLag;
-import io.fci.core.rules.RolloutRules;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
@@ -25,7 +25,7 @@ public final class CopyWriter {
                         case STANDBY -> io.fci.v1.CopyStatus.Role.ROLE_STANDBY;
                     });
         }
-        RolloutRules.unfinished(state, group).map(OperationWriter::write).ifPresent(status::setUnfinishedRollout);
+        RollingUpdate.unfinished(state, group).map(OperationWriter::write).ifPresent(status::setUnfinishedRollout);
         CopySummary.of(state, group).ifPresent(status::setCopySummary);
     }
 

@@ -22,7 +22,7 @@ import io.fci.api.validation.SiteChecks;
 import io.fci.api.validation.Validation;
 import io.fci.core.command.Command;
 import io.fci.core.state.Access.Role;
-import io.fci.core.state.Adoption;
+import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Footprint;
 import io.fci.core.state.Group;
@@ -208,7 +208,7 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     private Done create(Mutations.Attempt attempt, GroupName name, CreateGroupRequest request,
             AtomicReference<List<Notice>> warnings) {
         var group = request.getGroup();
-        var accepted = new Adoption(request.getDiscardUnlogged(), request.getAcceptDataLoss());
+        var accepted = new AdoptionTerms(request.getDiscardUnlogged(), request.getAcceptDataLoss());
         var desired = reader.desired("group.spec.desired_state", group.getSpec()).orElse(Group.Desired.ONLINE);
         var command = new Command.CreateGroup(name, reader.spec("group.spec", group.getSpec()),
                 reader.labels("group.labels", group), desired);
@@ -224,7 +224,7 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
             // Below that level nothing is checked after this request.
             boolean stored = command.spec().role().isPresent()
                     && Feature.CHECKED_ADOPTIONS.isIn(consensus.journal().state());
-            return attempt.submit(command.withLacks(lacks).with(stored ? accepted : Adoption.LOSSLESS),
+            return attempt.submit(command.withLacks(lacks).with(stored ? accepted : AdoptionTerms.LOSSLESS),
                     Optional.empty());
         });
     }

@@ -15,7 +15,7 @@ import io.fci.core.Cluster;
 import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
-import io.fci.core.state.Adoption;
+import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Footprint;
 import io.fci.core.state.Group;
@@ -160,7 +160,7 @@ final class GroupUpdate {
         var before = stored.spec();
         if (checked == null || !checked.before().equals(before) || !checked.after().equals(spec)) {
             site.require(spec, Optional.of(before), stored.desired());
-            site.copies().requireLayouts(state, name, spec, Adoption.LOSSLESS);
+            site.copies().requireLayouts(state, name, spec, AdoptionTerms.LOSSLESS);
             boolean mayGetOwner = stored.owner().isEmpty() && !before.hasSameResourcesAndNodes(spec);
             checked = new Checked(before, spec, mayGetOwner ? site.nodes().lacks(state, name, spec) : Sorted.empty());
         }

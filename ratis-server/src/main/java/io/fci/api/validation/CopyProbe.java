@@ -2,7 +2,7 @@ package io.fci.api.validation;
 
 import io.fci.api.call.Statuses;
 import io.fci.core.replication.CopyLag;
-import io.fci.core.state.Adoption;
+import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
@@ -24,10 +24,10 @@ public record CopyProbe(BiFunction<State, Group, Map<NodeName, CopyLag>> lags, L
         /// Why nodes cannot have the copies that the specification would give them.
         ///
         /// @param accepted by the request, if the group is new
-        List<String> objections(State state, GroupName name, GroupSpec spec, Adoption accepted);
+        List<String> objections(State state, GroupName name, GroupSpec spec, AdoptionTerms accepted);
     }
 
-    public void requireLayouts(State state, GroupName name, GroupSpec spec, Adoption accepted) {
+    public void requireLayouts(State state, GroupName name, GroupSpec spec, AdoptionTerms accepted) {
         var objections = layouts.objections(state, name, spec, accepted);
         if (!objections.isEmpty()) {
             throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, String.join("; ", objections), "field", FIELD);

@@ -12,7 +12,7 @@ import io.fci.core.Cluster;
 import io.fci.core.command.Refusal;
 import io.fci.core.placement.Placement;
 import io.fci.core.state.Access.Role;
-import io.fci.core.state.Adoption;
+import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.Footprint;
 import io.fci.core.state.Group.Desired;
 import io.fci.core.state.GroupName;
@@ -114,7 +114,7 @@ public final class Validation {
                 .add(of(ErrorReason.ERROR_REASON_INVALID_FIELD, OcfCheck.FIELD, sentence)));
         // The check runs programs that the specification names.
         if (spec.role().isPresent() && Caller.current().role().includes(Role.ADMIN)) {
-            site.copies().layouts().objections(state, name, spec, Adoption.LOSSLESS).forEach(sentence -> objections
+            site.copies().layouts().objections(state, name, spec, AdoptionTerms.LOSSLESS).forEach(sentence -> objections
                     .add(of(ErrorReason.ERROR_REASON_INVALID_FIELD, CopyProbe.FIELD, sentence)));
         }
         var wire = site.wire();

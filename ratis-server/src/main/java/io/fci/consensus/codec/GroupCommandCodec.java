@@ -6,7 +6,7 @@ import static io.fci.consensus.codec.SpecCodec.RESOURCE;
 
 import io.fci.core.command.Command;
 import io.fci.core.command.UpdateMask;
-import io.fci.core.state.Adoption;
+import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceName;
@@ -20,7 +20,7 @@ final class GroupCommandCodec {
 
     static EntryProto.CreateGroup encode(Command.CreateGroup c) {
         var out = EntryProto.CreateGroup.newBuilder();
-        if (!c.adoption().equals(Adoption.LOSSLESS)) {
+        if (!c.adoption().equals(AdoptionTerms.LOSSLESS)) {
             out.setAdoption(ReplicationCodec.encode(c.adoption()));
         }
         return out
@@ -38,9 +38,9 @@ final class GroupCommandCodec {
                 at.required("spec", in.hasSpec(), in.getSpec(), SpecCodec::decode),
                 SpecCodec.labels("labels", in.getLabelsList(), at),
                 SpecCodec.decode(in.getDesired(), in.getDesiredValue(), at), LackCodec.byNode(in.getLacksList(), at),
-                at.<CopiesProto.Adoption, Adoption>optional("adoption", in.hasAdoption(), in.getAdoption(),
+                at.<CopiesProto.Adoption, AdoptionTerms>optional("adoption", in.hasAdoption(), in.getAdoption(),
                         ReplicationCodec::decode)
-                        .orElse(Adoption.LOSSLESS));
+                        .orElse(AdoptionTerms.LOSSLESS));
     }
 
     static EntryProto.UpdateGroup encode(Command.UpdateGroup update) {

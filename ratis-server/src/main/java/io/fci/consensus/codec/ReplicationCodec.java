@@ -4,7 +4,7 @@ import static io.fci.consensus.codec.SpecCodec.GROUP;
 import static io.fci.consensus.codec.SpecCodec.NODE;
 
 import io.fci.core.command.Command;
-import io.fci.core.state.Adoption;
+import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.Copy;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
@@ -12,7 +12,7 @@ import io.fci.core.state.CopyReport;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Replication;
-import io.fci.core.state.Standing;
+import io.fci.core.state.CopyStanding;
 import io.fci.proto.journal.CopiesProto;
 import io.fci.proto.journal.StateProto;
 import java.util.TreeMap;
@@ -36,7 +36,7 @@ final class ReplicationCodec {
                     .setDataId(copy.dataId()).setReportedAt(copy.reportedAt());
             copy.reason().ifPresent(why -> MessageCodec.encode(why, each::setReason, each::setCodedReason));
             copy.discard().ifPresent(each::setDiscard);
-            if (!copy.standing().equals(Standing.UNCONFIRMED)) {
+            if (!copy.standing().equals(CopyStanding.UNCONFIRMED)) {
                 each.getStandingBuilder().setLevel(copy.standing().level().name()).setTerm(copy.standing().term())
                         .setDataId(copy.standing().dataId());
             }
@@ -69,23 +69,23 @@ final class ReplicationCodec {
                 at.optional("report", in.hasReport(), in.getReport(), ReplicationCodec::decode),
                 at.natural("reported_at", in.getReportedAt()),
                 at.optional("standing", in.hasStanding(), in.getStanding(), ReplicationCodec::decode)
-                        .orElse(Standing.UNCONFIRMED));
+                        .orElse(CopyStanding.UNCONFIRMED));
     }
 
-    private static Standing decode(StateProto.Replication.Standing in, At at) {
+    private static CopyStanding decode(StateProto.Replication.Standing in, At at) {
         at.known(in);
-        return new Standing(at.in("level").made(() -> Standing.Level.valueOf(in.getLevel())),
+        return new CopyStanding(at.in("level").made(() -> CopyStanding.Level.valueOf(in.getLevel())),
                 at.natural("term", in.getTerm()), in.getDataId());
     }
 
-    static CopiesProto.Adoption encode(Adoption adoption) {
+    static CopiesProto.Adoption encode(AdoptionTerms adoption) {
         return CopiesProto.Adoption.newBuilder().setDiscardUnlogged(adoption.discardUnlogged())
                 .setAcceptDataLoss(adoption.acceptDataLoss()).build();
     }
 
-    static Adoption decode(CopiesProto.Adoption in, At at) {
+    static AdoptionTerms decode(CopiesProto.Adoption in, At at) {
         at.known(in);
-        return new Adoption(in.getDiscardUnlogged(), in.getAcceptDataLoss());
+        return new AdoptionTerms(in.getDiscardUnlogged(), in.getAcceptDataLoss());
     }
 
     static CopiesProto.ChangeCopies encode(Command.OfCopies command) {

@@ -6,7 +6,7 @@ import io.fci.core.Cluster;
 import io.fci.core.placement.AdoptionCheck;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.replication.CopyLag;
-import io.fci.core.state.Adoption;
+import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Feature;
 import io.fci.core.state.FormerData;
@@ -63,7 +63,7 @@ public final class CopySurvey implements AutoCloseable {
     /// Looks only at the nodes whose copy would be new or different.
     ///
     /// @param accepted by the request, if the group is new
-    public List<String> objections(State state, GroupName name, GroupSpec spec, Adoption accepted) {
+    public List<String> objections(State state, GroupName name, GroupSpec spec, AdoptionTerms accepted) {
         var engine = spec.replicated().map(Replicated::engine).filter(Replicated.Postgresql.class::isInstance);
         if (engine.isEmpty() || !Feature.COPIES.isIn(state) || !Cluster.objections(state, name, spec).isEmpty()) {
             return List.of();
@@ -101,7 +101,7 @@ public final class CopySurvey implements AutoCloseable {
 
     /// The copies repeat these checks before the adoption.
     static List<String> losses(NodeName source, Map<NodeName, InspectLayoutReply> replies, List<NodeName> silent,
-            Adoption accepted) {
+            AdoptionTerms accepted) {
         var losses = new ArrayList<String>();
         if (!accepted.discardUnlogged() && replies.get(source).getUnloggedTables() > 0) {
             losses.add("on " + source + ", " + LayoutFacts.UNLOGGED);

@@ -17,7 +17,7 @@ import io.fci.core.state.Interruption;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeWarning;
 import io.fci.core.state.RequirementState;
-import io.fci.core.state.Standing;
+import io.fci.core.state.CopyStanding;
 import io.fci.core.state.StopReason;
 import io.fci.proto.journal.EntryProto;
 import io.fci.proto.journal.StateProto;
@@ -57,7 +57,7 @@ public final class LogSchema {
             names("GuardStop.stop_reason", StopReason.values()),
             names("NotificationSpec.min_severity", Event.Severity.values()),
             names("Replication.Copy.membership", Copy.Membership.values()),
-            names("Replication.Standing.level", Standing.Level.values()),
+            names("Replication.Standing.level", CopyStanding.Level.values()),
             names("ReportSuspension.reason", LossReason.values()),
             names("ReportSuspensionObstacle.obstacle", StopReason.values()),
             names("ReportUnattended.reason", LossReason.values()),

@@ -5,6 +5,6 @@ package io.fci.core.state;
 ///
 /// @param discardUnlogged the first start may empty PostgreSQL's unlogged tables
 /// @param acceptDataLoss the source may lack data that a copy of a former group has
-public record Adoption(boolean discardUnlogged, boolean acceptDataLoss) {
-    public static final Adoption LOSSLESS = new Adoption(false, false);
+public record AdoptionTerms(boolean discardUnlogged, boolean acceptDataLoss) {
+    public static final AdoptionTerms LOSSLESS = new AdoptionTerms(false, false);
 }

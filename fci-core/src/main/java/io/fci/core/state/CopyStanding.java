@@ -5,8 +5,10 @@ package io.fci.core.state;
 ///
 /// @param term in which it was last intact; 0 if that is unknown
 /// @param dataId that it had then; may be empty
-public record Standing(Level level, long term, String dataId) {
-    public static final Standing UNCONFIRMED = new Standing(Level.UNCONFIRMED, 0, "");
+public record CopyStanding(Level level, long term, String dataId) {
+    /// A standby that is further behind is no member.
+    public static final long MAX_LAG_MILLIS = 10_000;
+    public static final CopyStanding UNCONFIRMED = new CopyStanding(Level.UNCONFIRMED, 0, "");
 
     /// The names are stored.
     public enum Level {
@@ -36,7 +38,7 @@ public record Standing(Level level, long term, String dataId) {
         return level == Level.UNCONFIRMED || level == Level.INTACT || level == Level.REJOINING;
     }
 
-    public Standing at(Level next) {
-        return new Standing(next, term, dataId);
+    public CopyStanding at(Level next) {
+        return new CopyStanding(next, term, dataId);
     }
 }
