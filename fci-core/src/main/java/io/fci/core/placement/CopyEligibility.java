@@ -78,7 +78,9 @@ public final class CopyEligibility {
                     .map(_ -> MessageCode.HAS_NO_COPY.of());
         }
         return switch (copy.membership()) {
-            case KEPT -> Optional.of(MessageCode.HAS_KEPT_COPY.of());
+            case KEPT -> Optional.of(CopyStates.keepsLastWrites(state, group)
+                    ? MessageCode.HAS_PASSED_OVER_COPY.of()
+                    : MessageCode.HAS_KEPT_COPY.of());
             case JOINING -> Optional.of(MessageCode.HAS_JOINING_COPY.of());
             case NONE -> Optional.of(copy.reason().map(why -> MessageCode.HAS_DROPPED_COPY.of(why))
                     .orElse(MessageCode.HAS_NO_COPY.of()));

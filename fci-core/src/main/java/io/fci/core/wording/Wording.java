@@ -58,7 +58,8 @@ public final class Wording {
             case COPY_ASYNCHRONOUS -> "replication is asynchronous";
             case COPY_AFTER_RECOVERY -> "the cluster was recovered, and its record of the copies may be outdated";
             case HAS_NO_COPY -> "has no copy of the data yet";
-            case HAS_KEPT_COPY -> "keeps its data from before a possible loss";
+            case HAS_KEPT_COPY -> "keeps its data from before the accepted loss";
+            case HAS_PASSED_OVER_COPY -> "keeps its data from before a possible loss";
             case HAS_JOINING_COPY -> "has a copy that is still catching up";
             case HAS_DROPPED_COPY -> "has a copy that may lack commits: it was dropped because {0}";
             case HAS_LOST_COPY -> "no longer has the data that was in sync";
