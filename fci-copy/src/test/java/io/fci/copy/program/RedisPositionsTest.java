@@ -63,7 +63,8 @@ class RedisPositionsTest {
 
     @ParameterizedTest
     @CsvSource({"aof_rewrite_scheduled, 1, 0", "aof_last_write_status, err, 0", "aof_last_write_status, ok, 7"})
-    void anExitProvesOnlyAWorkingAppendOnlyFile(String field, String value, long term) throws Exception {
+    void anExitProvesOnlyAWorkingAppendOnlyFile(String field, String value, long term)
+            throws IOException, InterruptedException {
         info.put(field, value);
         observe();
         assertThat(stored().term()).isEqualTo(term);
