@@ -9,13 +9,17 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random faults under a writing client. `-Dfci.faults` sets their number for each layout.
+/// Each wait has its own limit, so that of a whole test allows for any number of faults.
 @Tag("agents")
+@Timeout(value = 6, unit = TimeUnit.HOURS)
 class RandomDatabaseFaultsIT {
     private static final int FAULTS = Integer.getInteger("fci.faults", 10);
     private static final long SEED = Long.getLong("fci.seed", new Random().nextLong());

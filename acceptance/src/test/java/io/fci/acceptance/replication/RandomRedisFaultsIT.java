@@ -8,13 +8,17 @@ import io.fci.acceptance.Plan;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Random crashes and planned actions, with each kind of persistence. `-Dfci.faults` sets their number.
+/// Each wait has its own limit, so that of a whole test allows for any number of faults.
 @Tag("agents")
+@Timeout(value = 6, unit = TimeUnit.HOURS)
 class RandomRedisFaultsIT {
     private static final int FAULTS = Integer.getInteger("fci.faults", Boolean.getBoolean("fci.full") ? 20 : 6);
     private static final long SEED = Long.getLong("fci.seed", new Random().nextLong());
