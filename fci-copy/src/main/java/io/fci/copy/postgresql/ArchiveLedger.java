@@ -17,11 +17,16 @@ final class ArchiveLedger {
     final WalRanges archived = new WalRanges();
     /// What a primary needs for the archive, and does not have.
     WalRanges wanted = new WalRanges();
+    /// What a standby has of that.
+    WalRanges kept = new WalRanges();
     /// The timeline on which this copy has been the primary since its last start, or 0.
     long led;
     private final Path file;
     private final String header;
     private final String leader;
+
+    /// The parts of another copy's ledger that are true only of that copy.
+    record Peer(WalRanges wanted, WalRanges kept) {}
 
     /// @param group a restored backup has the file of another group
     ArchiveLedger(Path data, String group, String node) {
@@ -46,19 +51,16 @@ final class ArchiveLedger {
                 .mapToLong(line -> Long.parseLong(line.substring(leader.length()))).findFirst().orElse(0);
     }
 
-    /// @return what the copy that wrote the text wants
-    WalRanges merge(String text) {
-        if (!text.startsWith(header)) {
-            return new WalRanges();
-        }
-        archived.addLines("archived", text);
-        return new WalRanges().addLines("wanted", text);
+    Peer merge(String text) {
+        var lines = text.startsWith(header) ? text : "";
+        archived.addLines("archived", lines);
+        return new Peer(new WalRanges().addLines("wanted", lines), new WalRanges().addLines("kept", lines));
     }
 
     /// @param timeline that this copy leads, or 0
     void store(long timeline) throws IOException {
         var text = header + archived.lines("archived")
-                + (timeline == 0 ? "" : wanted.lines("wanted") + leader + timeline + "\n");
+                + (timeline == 0 ? kept.lines("kept") : wanted.lines("wanted") + leader + timeline + "\n");
         if (isKnown() && !DurableFile.read(file).equals(text)) {
             DurableFile.write(file, text);
         }
@@ -94,10 +96,11 @@ final class ArchiveLedger {
     /// @return the number of the first segment that it has not archived
     long addProgress(WalFiles wal, long timeline) throws IOException {
         long from = wal.history(timeline).ranges().getLast().from();
-        long next = wal.segmentsIn(wal.directory()).stream()
-                .filter(segment -> segment.timeline() == timeline && !archived.contains(segment)
-                        && !Files.exists(wal.done(segment)))
-                .mapToLong(WalFiles.Segment::number).findFirst().orElse(from);
+        var own = wal.segmentsIn(wal.directory()).stream().filter(segment -> segment.timeline() == timeline).toList();
+        // After a switch, the next segment has no file until the server writes to it.
+        long next = own.stream().filter(segment -> !archived.contains(segment) && !Files.exists(wal.done(segment)))
+                .mapToLong(WalFiles.Segment::number).findFirst()
+                .orElse(own.isEmpty() ? from : own.getLast().number() + 1);
         archived.add(timeline, from, next);
         var history = new WalFiles.Segment(WalFiles.HISTORIES, timeline);
         if (Files.exists(wal.done(history))) {

@@ -60,17 +60,74 @@ final class ArchiveSpool {
     /// Stops at `wal_limit`, or before the volume is full. The archive then gets a gap unless another copy has the
     /// rest.
     void copy(List<WalFiles.Segment> wanted) throws IOException {
-        var missing = wanted.stream().filter(segment -> Files.notExists(file(segment))).toList();
-        long room = missing.isEmpty() ? 0 : maxSegments() - segments().size();
+        copy(wanted, maxSegments());
+    }
+
+    /// For the segments that a new primary has replayed. They come only once, and the former primary leaves them out
+    /// of its own spool if that is beyond `wal_limit`.
+    void copyBeyondLimit(List<WalFiles.Segment> wanted) throws IOException {
+        copy(wanted, Long.MAX_VALUE);
+    }
+
+    private void copy(List<WalFiles.Segment> wanted, long limit) throws IOException {
+        var missing = wanted.stream().filter(segment -> !has(segment)).toList();
+        long room = missing.isEmpty() ? 0 : limit - segments().size();
         for (var segment : missing) {
             if (Thread.currentThread().isInterrupted()) {
                 throw new InterruptedIOException("cancelled");
             }
-            if (room-- <= 0 || layout.freeBytes() < wal.segmentBytes()
-                    * Math.max(RESERVED_SEGMENTS, PgArchive.keptSegments(layout, wal))) {
+            if (room-- <= 0 || !hasRoom()) {
                 return;
             }
             copy(segment);
+        }
+    }
+
+    boolean has(WalFiles.Segment segment) {
+        return Files.exists(file(segment));
+    }
+
+    /// Whether the volume can spare another segment.
+    boolean hasRoom() throws IOException {
+        return missingReserve() <= 0;
+    }
+
+    /// In segments.
+    private long missingReserve() throws IOException {
+        return Math.max(RESERVED_SEGMENTS, PgArchive.keptSegments(layout, wal))
+                - layout.freeBytes() / wal.segmentBytes();
+    }
+
+    /// A former primary's backlog may exceed `wal_limit`. No other copy has all of it, so it stays while there is room.
+    void trim() throws IOException {
+        long missing = missingReserve();
+        if (missing > 0) {
+            discard(Math.min(missing, segments().size() - maxSegments()));
+        }
+    }
+
+    interface Download {
+        void into(Path file) throws IOException, InterruptedException;
+    }
+
+    /// Takes a segment from another copy, within the limits.
+    ///
+    /// @return false if there is no room, or if the other copy did not send all of it
+    boolean receive(WalFiles.Segment segment, Download download) throws IOException, InterruptedException {
+        if (segments().size() >= maxSegments() || !hasRoom()) {
+            return false;
+        }
+        var next = create().resolve("new");
+        try {
+            download.into(next);
+            if (Files.size(next) == wal.segmentBytes()) {
+                DurableFile.sync(next);
+                Files.move(next, file(segment), StandardCopyOption.ATOMIC_MOVE);
+                DurableFile.sync(directory);
+            }
+            return has(segment);
+        } finally {
+            Files.deleteIfExists(next);
         }
     }
 
@@ -89,7 +146,7 @@ final class ArchiveSpool {
                     DurableFile.sync(directory);
                 }
             }
-            return Files.exists(file(segment));
+            return has(segment);
         } catch (NoSuchFileException recycled) {
             return false;
         } finally {
@@ -106,8 +163,8 @@ final class ArchiveSpool {
         }
         if (!segments.isEmpty()) {
             DurableFile.sync(directory);
-            discard(segments().size() - maxSegments());
         }
+        trim();
     }
 
     /// Gives up the oldest, because the standbys have kept those.

@@ -14,10 +14,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Keeps the WAL archive continuous through every change of the primary. PostgreSQL archives only what it has written
-/// itself, and a standby recycles what it has received. See [ArchiveRounds].
+/// itself, and a standby recycles what it has received. One thread runs the rounds of [ArchiveRetention] or of
+/// [PrimaryArchiver], so nothing else waits for the archive.
 ///
 /// No failure here may keep the server from starting, or from being promoted or rebuilt.
 final class PgArchive {
+    private static final long ROUND_MILLIS = 2_000;
+
     private final PgLayout layout;
     private final String node;
     /// Belongs to the job while that runs.
@@ -28,10 +31,12 @@ final class PgArchive {
     private boolean standbysArchive;
     /// The data was a primary's until now, so its status files are true.
     private boolean adopted;
+    /// Of the server's last run, or 0. A short term may end before its first round has put it into the ledger.
+    private long ledTerm;
     private int port;
     private volatile Optional<PgPrimaryAccess> primary = Optional.empty();
     private volatile Optional<Leading> leading = Optional.empty();
-    private volatile ArchiveRounds.Findings findings = ArchiveRounds.Findings.NONE;
+    private volatile PrimaryArchiver.Findings findings = PrimaryArchiver.Findings.NONE;
 
     private record Leading(long term, List<PgPrimaryAccess> peers) {}
 
@@ -58,7 +63,9 @@ final class PgArchive {
             wal = mode.equals("off") ? Optional.empty() : Optional.of(WalFiles.of(layout));
             if (wal.isPresent()) {
                 readProgress(wal.get());
+                // This comes first, because it may free the space that the ledger needs.
                 spoolOldSegments(wal.get());
+                ledger.store(0);
             }
         } catch (IOException e) {
             log(e);
@@ -67,13 +74,14 @@ final class PgArchive {
 
     private void readProgress(WalFiles files) throws IOException {
         ledger.load();
-        if (ledger.led > 0) {
-            ledger.addProgress(files, ledger.led);
+        long led = Math.max(ledger.led, ledTerm);
+        ledTerm = 0;
+        if (led > 0 && ledger.isKnown()) {
+            ledger.addProgress(files, led);
         } else if (!ledger.isKnown() && (adopted || (!standbysArchive && !files.queue("").isEmpty()))) {
             ledger.assumeComplete(files, new PgTimelines(files.directory()).newest());
         }
         adopted = false;
-        ledger.store(0);
     }
 
     private void spoolOldSegments(WalFiles files) throws IOException, InterruptedException {
@@ -84,8 +92,12 @@ final class PgArchive {
         if (ledger.isKnown() && !hasSlots && redo.isPresent()
                 && Files.notExists(layout.data().resolve("backup_label"))) {
             var spool = new ArchiveSpool(layout, files);
-            long bound = redo.get().number() - keptSegments(layout, files);
-            spool.move(unarchived(files, spool).stream().filter(segment -> segment.number() < bound).toList());
+            var backlog = unarchived(files, spool);
+            // The successor has the newest segments, and a rewind may need them here.
+            long bound = backlog.isEmpty()
+                    ? 0
+                    : Math.min(redo.get().number(), backlog.getLast().number() + 1 - keptSegments(layout, files) / 2);
+            spool.move(backlog.stream().filter(segment -> segment.number() < bound).toList());
         }
     }
 
@@ -95,7 +107,9 @@ final class PgArchive {
 
     /// The server must not run.
     void beforeRebuild() {
+        ledTerm = 0;
         try {
+            ArchiveRetention.unshare(layout);
             if (wal.isPresent() && ledger.isKnown()) {
                 var spool = new ArchiveSpool(layout, wal.get());
                 spool.copy(unarchived(wal.get(), spool));
@@ -131,28 +145,39 @@ final class PgArchive {
     }
 
     void lead(long term, List<String> hosts) {
+        ledTerm = term;
         leading = Optional.of(new Leading(term, hosts.stream().map(host -> new PgPrimaryAccess(layout,
                 new CopyGoal.Follow(host, port, 0, 0, CopyPosition.UNKNOWN), node)).toList()));
     }
 
     void start(PgServer server) {
         port = server.port;
-        job = wal.map(files -> new ArchiveRounds(layout, server, files, ledger))
-                .map(rounds -> new BackgroundJob<>(() -> repeat(rounds), () -> {}));
+        job = wal.map(files -> new BackgroundJob<>(() -> {
+            var archiver = new PrimaryArchiver(layout, server, files, ledger);
+            try {
+                return repeat(archiver, new ArchiveRetention(layout, files, ledger));
+            } finally {
+                archiver.cancel();
+            }
+        }, () -> {}));
     }
 
-    private Void repeat(ArchiveRounds rounds) throws InterruptedException {
+    private Void repeat(PrimaryArchiver archiver, ArchiveRetention retention) throws InterruptedException {
         while (true) {
             var lead = leading;
             try {
-                findings = lead.isPresent()
-                        ? rounds.asPrimary(lead.get().term(), lead.get().peers())
-                        : rounds.asStandby(primary);
+                if (lead.isPresent()) {
+                    ArchiveRetention.unshare(layout);
+                    findings = archiver.round(lead.get().term(), lead.get().peers());
+                } else {
+                    retention.round(primary);
+                    findings = PrimaryArchiver.Findings.NONE;
+                }
             } catch (IOException e) {
-                findings = new ArchiveRounds.Findings(findings.faults(), "it cannot look after the archive: " + e,
+                findings = new PrimaryArchiver.Findings(findings.faults(), "it cannot look after the archive: " + e,
                         false);
             }
-            Thread.sleep(findings.busy() ? 0 : ArchiveRounds.ROUND_MILLIS);
+            Thread.sleep(findings.busy() ? 0 : ROUND_MILLIS);
         }
     }
 
@@ -174,7 +199,7 @@ final class PgArchive {
         }
         job = Optional.empty();
         leading = Optional.empty();
-        findings = ArchiveRounds.Findings.NONE;
+        findings = PrimaryArchiver.Findings.NONE;
     }
 
     private static void log(IOException e) {

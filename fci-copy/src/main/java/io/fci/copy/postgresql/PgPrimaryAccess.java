@@ -1,21 +1,26 @@
 package io.fci.copy.postgresql;
 
 import io.fci.core.replication.CopyGoal;
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.stream.Stream;
 
 /// How a copy reaches the primary that it follows. The password is in a file, never in a command or a setting.
 record PgPrimaryAccess(PgLayout layout, CopyGoal.Follow primary, String node) {
     static final String ROLE = "fci_replication";
     static final String SLOT_PREFIX = "fci_";
+    private static final long DOWNLOAD_CHUNK_BYTES = 8 << 20;
     private static final int MAX_NODE_CHARACTERS = 30;
     /// TCP backs off for seconds after a short partition. A new connection is faster, and frees the slot.
     private static final String STREAMING = " keepalives_idle=1 keepalives_interval=1 tcp_user_timeout=1500"
             + " options='-c tcp_keepalives_idle=1 -c tcp_keepalives_interval=1 -c tcp_user_timeout=1500'";
     private static final String TOOLS = " dbname=postgres keepalives_idle=5 keepalives_interval=2 keepalives_count=10"
             + " options='-c statement_timeout=0 -c search_path=pg_catalog -c tcp_keepalives_idle=5 -c"
-            + " tcp_keepalives_interval=2'";
+            + " tcp_keepalives_interval=2 -c jit=off'";
 
     /// A slot exists only on the primary of its epoch, so a copy cannot attach to any other server.
     static String slot(long epoch, String node) {
@@ -60,7 +65,27 @@ record PgPrimaryAccess(PgLayout layout, CopyGoal.Follow primary, String node) {
 
     /// As a WAL sender, which needs no free connection: commits that wait for this copy may hold them all.
     String run(String sql, Duration timeout) throws IOException, InterruptedException {
-        return psql(forTools() + " replication=database", sql, timeout);
+        return psql(asSender(), sql, timeout);
+    }
+
+    /// Copies a file of the server's data directory. The result is shorter if the file is missing or vanishes.
+    void download(String name, long bytes, Path target) throws IOException, InterruptedException {
+        var encoded = target.resolveSibling(target.getFileName() + ".base64");
+        try (var out = Files.newOutputStream(target)) {
+            for (long offset = 0; offset < bytes; offset += DOWNLOAD_CHUNK_BYTES) {
+                psql(asSender(), "select encode(pg_read_binary_file(" + PgConfig.quoted(name) + ", " + offset + ", "
+                        + DOWNLOAD_CHUNK_BYTES + ", true), 'base64')", PgLayout.TOOL_TIMEOUT, "--output=" + encoded);
+                try (var in = Base64.getMimeDecoder().wrap(new BufferedInputStream(Files.newInputStream(encoded)))) {
+                    in.transferTo(out);
+                }
+            }
+        } finally {
+            Files.deleteIfExists(encoded);
+        }
+    }
+
+    private String asSender() {
+        return forTools() + " replication=database";
     }
 
     /// Fails if `pg_rewind` would get no connection.
@@ -68,8 +93,10 @@ record PgPrimaryAccess(PgLayout layout, CopyGoal.Follow primary, String node) {
         psql(forTools(), "select", PgLayout.TOOL_TIMEOUT);
     }
 
-    private String psql(String connection, String sql, Duration timeout) throws IOException, InterruptedException {
-        return layout.run(timeout, "psql", "--no-psqlrc", "--no-password", "--no-align", "--tuples-only", "--quiet",
-                "--dbname", connection, "--command", sql);
+    private String psql(String connection, String sql, Duration timeout, String... options)
+            throws IOException, InterruptedException {
+        return layout.run(timeout, "psql", Stream.concat(Stream.of(options), Stream.of("--no-psqlrc", "--no-password",
+                "--no-align", "--tuples-only", "--quiet", "--dbname", connection, "--command", sql))
+                .toArray(String[]::new));
     }
 }

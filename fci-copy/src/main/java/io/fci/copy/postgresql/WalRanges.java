@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /// A set of [WalFiles.Segment]s, as ranges of numbers on each timeline.
 final class WalRanges {
@@ -11,6 +12,12 @@ final class WalRanges {
     private final NavigableMap<WalFiles.Segment, Long> ends = new TreeMap<>();
 
     record Range(long timeline, long from, long to) {}
+
+    static WalRanges of(List<WalFiles.Segment> segments) {
+        var ranges = new WalRanges();
+        segments.forEach(ranges::add);
+        return ranges;
+    }
 
     void add(long timeline, long from, long to) {
         if (from >= to) {
@@ -43,6 +50,15 @@ final class WalRanges {
     List<Range> ranges() {
         return ends.entrySet().stream()
                 .map(each -> new Range(each.getKey().timeline(), each.getKey().number(), each.getValue())).toList();
+    }
+
+    List<WalFiles.Segment> first(int count) {
+        return ranges().stream().flatMap(range -> LongStream.range(range.from(), range.to()).limit(count)
+                .mapToObj(number -> new WalFiles.Segment(range.timeline(), number))).limit(count).toList();
+    }
+
+    long size() {
+        return ranges().stream().mapToLong(range -> range.to() - range.from()).sum();
     }
 
     boolean isEmpty() {

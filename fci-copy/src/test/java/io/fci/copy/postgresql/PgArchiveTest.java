@@ -54,6 +54,11 @@ class PgArchiveTest {
         }
     }
 
+    private void useLibrary(TestCopy copy) throws IOException {
+        PgGroup.set(copy, "archive_command = ''", "archive_library = basic_archive",
+                "basic_archive.archive_directory = '" + archive + "'");
+    }
+
     private void writeSegments(int count) throws Exception {
         for (int i = 0; i < count; i++) {
             group.commit();
@@ -63,6 +68,9 @@ class PgArchiveTest {
     }
 
     private void writeBacklog() throws Exception {
+        // The command has to hang on a segment, and not on a backup's label.
+        var wal = WalFiles.of(PgGroup.layout(group.primary()));
+        Await.until("the queue is empty", () -> wal.queue("").isEmpty());
         Files.createFile(hang);
         writeSegments(4);
     }
@@ -135,8 +143,7 @@ class PgArchiveTest {
     void aLibraryGetsTheBacklogThroughTheQueue() throws Exception {
         start(true, n2);
         n2.stop();
-        PgGroup.set(n2, "archive_command = ''", "archive_library = basic_archive",
-                "basic_archive.archive_directory = '" + archive + "'");
+        useLibrary(n2);
         group.attach(n2.start());
         writeBacklog();
         n1.crash();
@@ -170,6 +177,50 @@ class PgArchiveTest {
                 () -> n2.await("reports the gap", status -> status.details().facts().has(CopyFacts.Fault.ARCHIVE_GAP)));
         group.attach(n1.start());
         n2.await("reports no gap", status -> status.details().facts().faults().isEmpty());
+        assertRestoreHasEveryRow();
+    }
+
+    @Test
+    void aDuplicateThatOnlyAStandbyHasIsNoGap() throws Exception {
+        start(false);
+        writeBacklog();
+        group.attach(n2.start());
+        group.changeSet(n2);
+        n1.seal();
+        group.promote(n2, n1);
+        group.attach(n1);
+        // The command that n1 has left behind archives a segment from before the clone, and no ledger learns that.
+        Files.delete(hang);
+        assertRestoreHasEveryRow();
+    }
+
+    @Test
+    void aLibraryGetsTheSegmentsThatOnlyAStandbyHas() throws Exception {
+        start(true);
+        writeBacklog();
+        useLibrary(n2);
+        group.attach(n2.start());
+        group.changeSet(n2);
+        group.failOverAndDiverge(n2);
+        group.attach(n1.start());
+        assertRestoreHasEveryRow();
+    }
+
+    @Test
+    void aFormerPrimaryKeepsABacklogBeyondTheLimit() throws Exception {
+        group.walLimitBytes = 8 * PgTemplate.SEGMENT_BYTES;
+        start(true, n2);
+        writeBacklog();
+        for (int i = 0; i < 8; i++) {
+            writeSegments(3);
+            group.sql(n1, "checkpoint");
+            group.awaitCaughtUp(n2);
+            group.sql(n2, "checkpoint");
+        }
+        n1.seal();
+        group.promote(n2, n1);
+        group.attach(n1);
+        Files.delete(hang);
         assertRestoreHasEveryRow();
     }
 

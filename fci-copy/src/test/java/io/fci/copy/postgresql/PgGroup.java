@@ -31,6 +31,8 @@ final class PgGroup extends CopyGroup {
 
     private final List<String> acknowledged = new CopyOnWriteArrayList<>(List.of("0"));
     private int lastRow;
+    /// Of the copies that start from now on.
+    long walLimitBytes = 1L << 30;
 
     PgGroup() {
         this(false);
@@ -68,7 +70,7 @@ final class PgGroup extends CopyGroup {
     @Override
     protected List<String> arguments(TestCopy copy) {
         var layout = layout(copy);
-        return words("postgresql", layout.data(), layout.bin(), layout.config(), layout.walLimitBytes());
+        return words("postgresql", layout.data(), layout.bin(), layout.config(), walLimitBytes);
     }
 
     /// Adds lines to the user's configuration.

@@ -50,8 +50,8 @@ final class CopyProblems {
                 case CANNOT_STORE -> add.accept(ProblemCode.WRITES_REFUSED, "free space or repair the volume on " + node
                         + "; the group moves once enough other copies have room");
                 case ARCHIVE_FAILS -> add.accept(ProblemCode.ARCHIVE_FAILING, "repair the archive command; " + logs);
-                case ARCHIVE_GAP -> add.accept(ProblemCode.ARCHIVE_GAP, "bring the former primary back; or take a new"
-                        + " base backup, and then delete fci.archive in the data directory on " + node);
+                case ARCHIVE_GAP -> add.accept(ProblemCode.ARCHIVE_GAP, "bring absent copies back; if the gap stays,"
+                        + " take a new base backup, and then delete fci.archive in the data directory on " + node);
                 case STRANDED_SLOT -> add.accept(ProblemCode.STRANDED_SLOT,
                         "drop it on " + node + " with pg_drop_replication_slot, unless a client uses it there");
                 case NOT_CLONEABLE -> add.accept(ProblemCode.PRIMARY_NOT_CLONEABLE,
