@@ -317,6 +317,10 @@ public final class VerbDriver implements CopyDriver {
         }
         if (answered && !seen.faults.contains(CopyFacts.Fault.REFUSES_FCI)) {
             try {
+                if (promoted && asynchronous && seen.persistence.equals(Optional.of(FinalPosition.Persistence.NONE))) {
+                    // Only the standbys can keep its last writes.
+                    verbs.demote(false);
+                }
                 // The driver may record this position with the saved data.
                 verbs.status();
             } catch (IOException e) {

@@ -124,6 +124,17 @@ class DriverProgramTest {
     }
 
     @Test
+    void aPrimaryWithoutPersistenceIsDemotedBeforeItStops() throws Exception {
+        put("durable.status", "durable no");
+        var lead = group.lead(List.of());
+        copy.order(new CopyGoal.Lead(lead.run(), lead.dataId(), lead.epoch(), lead.term(), List.of(),
+                new CopyGoal.WaitSet(lead.set().version(), List.of(), false, true), false));
+        copy.await("is promoted", status -> status.primary().isPresent());
+        copy.stop();
+        assertThat(calls()).containsExactly("promote", "demote");
+    }
+
+    @Test
     void aServerThatPromotesItselfIsStopped() throws Exception {
         put("role.status", "role primary");
         assertThat(copy.awaitExit()).contains("FCI has not promoted it");
