@@ -105,7 +105,7 @@ final class PgClosedStandby implements PgStage {
         var primary = wanted.get();
         if (end.term() != newest || (newest != primary.term()
                 && (newest != primary.fork().term() || end.offset() > primary.fork().offset()))) {
-            return PgRebuild.afterShutdown(driver, primary, now);
+            return PgRebuild.afterShutdown(driver, primary, false, now);
         }
         var access = driver.access(primary);
         seen.offer = Optional.empty();
@@ -127,7 +127,7 @@ final class PgClosedStandby implements PgStage {
         }
         if (now - detachedSince.orElse(now) >= STUCK_MILLIS) {
             System.err.println("fci-copy: this copy reaches the primary but does not stream from it");
-            return driver.shutDown(0, now, new PgRebuild(driver, primary, false));
+            return driver.shutDown(0, now, new PgRebuild(driver, primary));
         }
         return CopyDriver.IDLE_MILLIS;
     }

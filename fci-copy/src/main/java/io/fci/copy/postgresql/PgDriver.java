@@ -140,7 +140,7 @@ public final class PgDriver implements CopyDriver {
                 // This node may have been down when the group was created.
                 PgChecks.requireOwnConfiguration(layout);
             }
-            return enter(new PgRebuild(this, primary, false));
+            return enter(new PgRebuild(this, primary));
         }
         seen.enter(seen.dataId.isEmpty() ? CopyReport.Phase.EMPTY : CopyReport.Phase.STARTING);
         if (seen.dataId.isEmpty()) {

@@ -6,7 +6,6 @@ import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyFacts;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -20,12 +19,14 @@ final class PgHealth {
     private static final long INTERVAL_MILLIS = 2_000;
     private static final int MAX_ARCHIVE_FAILURES = 3;
     private static final String OUT_OF_TRANSACTION_IDS = "54000";
+    private static final String READ_ONLY = "default_transaction_read_only";
     /// It forces a commit record and a flush, without a table.
     static final String COMMIT = "select pg_logical_emit_message(true, 'fci', '')";
 
     private final PgLayout layout;
     private final PgServer server;
     private final PgRole role;
+    private final PgCloneCheck cloneCheck;
     private final BackgroundJob<Void> job;
     private volatile Optional<CopyGoal.Lead> primary = Optional.empty();
     private volatile Findings findings = new Findings();
@@ -44,10 +45,15 @@ final class PgHealth {
         this.layout = layout;
         this.server = server;
         this.role = role;
+        this.cloneCheck = new PgCloneCheck(layout);
         this.job = new BackgroundJob<>(() -> {
-            while (true) {
-                check();
-                Thread.sleep(INTERVAL_MILLIS);
+            try {
+                while (true) {
+                    check();
+                    Thread.sleep(INTERVAL_MILLIS);
+                }
+            } finally {
+                cloneCheck.close();
             }
         }, () -> {});
     }
@@ -168,8 +174,7 @@ final class PgHealth {
     }
 
     private void inspectPrimary(PgSession session, Findings found) throws IOException {
-        var row = session.row("select exists (select from pg_tablespace where oid >= 16384),"
-                + " last_failed_time > coalesce(last_archived_time, '-infinity') and exists"
+        var row = session.row("select last_failed_time > coalesce(last_archived_time, '-infinity') and exists"
                 + " (select from pg_ls_dir('pg_wal/archive_status') name where name like '%.ready')"
                 + " from pg_stat_archiver");
         // The server tries again after a second.
@@ -177,12 +182,13 @@ final class PgHealth {
         if (archiveFailures == MAX_ARCHIVE_FAILURES) {
             found.faults.add(CopyFacts.Fault.ARCHIVE_FAILS);
         }
-        var obstacle = row.getFirst().equals("t")
-                ? Optional.of("it has tablespaces")
-                : PgData.list(layout.data()).stream().filter(file -> !Files.isReadable(file)
-                        && (Files.isRegularFile(file) || Files.isDirectory(file))).findFirst()
-                        .map(file -> "it cannot read " + file);
-        obstacle.ifPresent(why -> {
+        // The value in the session may also be that of FCI's own role or database.
+        if (server.config.user.isOn(READ_ONLY)
+                && session.row("select reset_val from pg_settings where name = '" + READ_ONLY + "'").contains("on")) {
+            found.faults.add(CopyFacts.Fault.REFUSES_WRITES);
+            found.remarks.add(READ_ONLY + " is on");
+        }
+        cloneCheck.obstacle(session).ifPresent(why -> {
             found.faults.add(CopyFacts.Fault.NOT_CLONEABLE);
             found.remarks.add(why);
         });

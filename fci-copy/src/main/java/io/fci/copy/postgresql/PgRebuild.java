@@ -16,16 +16,23 @@ final class PgRebuild implements PgStage {
     private static final long MIN_RETRY_MILLIS = 1_000;
     private static final long MAX_RETRY_MILLIS = 60_000;
     private static final long STALL_MILLIS = 30_000;
-    /// Fails if the primary has a file that neither a rewind nor a clone could read.
-    private static final String READ_FILES = "select sum(case when file.isdir"
-            + " then (select count(*) from pg_ls_dir(name, true, false))"
-            + " when file.size > 0 then length(pg_read_binary_file(name, 0, 1, true)) end)"
-            + " from pg_ls_dir('.', true, false) name, pg_stat_file(name, true) file";
+    /// Fails if the primary has a file that neither a rewind nor a clone could read. It enters only the server's own
+    /// directories, because others may be links, which a clone skips.
+    private static final String READ_FILES = """
+            with recursive files (name) as (
+                select pg_ls_dir('.', true, false)
+                union all select name || '/' || pg_ls_dir(name, true, false) from files
+                where name ~ '^(global|base|base/[0-9]+|pg_xact)$')
+            select sum(case when file.isdir then (select count(*) from pg_ls_dir(name, true, false))
+                when file.size > 0 then length(pg_read_binary_file(name, 0, 0, true)) end)
+            from files, pg_stat_file(name, true) file""";
 
     private final PgDriver driver;
     private final CopyGoal.Follow primary;
     private final PgPrimaryAccess access;
     private final PgHostFiles hostFiles;
+    /// Whether the replay is known to have passed the fork.
+    private final boolean diverged;
     private volatile boolean rewinds;
     /// Whether the last attempt got past its checks.
     private volatile boolean began;
@@ -34,7 +41,13 @@ final class PgRebuild implements PgStage {
     private long retryMillis = MIN_RETRY_MILLIS;
     private String problem = "";
 
-    PgRebuild(PgDriver driver, CopyGoal.Follow primary, boolean rewinds) {
+    /// A clone.
+    PgRebuild(PgDriver driver, CopyGoal.Follow primary) {
+        this(driver, primary, false, false);
+    }
+
+    private PgRebuild(PgDriver driver, CopyGoal.Follow primary, boolean rewinds, boolean diverged) {
+        this.diverged = diverged;
         this.driver = driver;
         this.primary = primary;
         this.access = driver.access(primary);
@@ -43,10 +56,10 @@ final class PgRebuild implements PgStage {
     }
 
     /// A rewind needs a server that was shut down in order.
-    static long afterShutdown(PgDriver driver, CopyGoal.Follow primary, long now)
+    static long afterShutdown(PgDriver driver, CopyGoal.Follow primary, boolean diverged, long now)
             throws IOException, InterruptedException {
         driver.seen.enter(CopyReport.Phase.STARTING);
-        return driver.shutDown(SHUTDOWN_MILLIS, now, new PgRebuild(driver, primary, true));
+        return driver.shutDown(SHUTDOWN_MILLIS, now, new PgRebuild(driver, primary, true, diverged));
     }
 
     @Override
@@ -102,7 +115,7 @@ final class PgRebuild implements PgStage {
             throw new IOException("the primary has tablespaces, which FCI cannot clone");
         }
         PgData.requireNoMount(layout.data());
-        access.run(READ_FILES, PgLayout.TOOL_TIMEOUT);
+        access.run(READ_FILES, PgPrimary.UNBOUNDED);
         if (rewinds) {
             requireConnection();
         }
@@ -128,8 +141,12 @@ final class PgRebuild implements PgStage {
             layout.run(PgPrimary.UNBOUNDED, "pg_rewind", "--dry-run", "--no-ensure-shutdown", "--target-pgdata",
                     layout.data().toString(), "--source-server", access.forTools());
         }
+        boolean needsCheckpoint = diverged && PgRewindTarget.needsCheckpoint(layout);
         began = true;
         driver.data().moveToWork();
+        if (needsCheckpoint) {
+            PgRewindTarget.writeCheckpoint(layout, driver.data().work());
+        }
         hostFiles.removeFrom(driver.data().work());
         layout.run(PgPrimary.UNBOUNDED, "pg_rewind", "--no-ensure-shutdown", "--target-pgdata",
                 driver.data().work().toString(), "--source-server", access.forTools());

@@ -17,7 +17,7 @@ final class PgSession implements AutoCloseable {
     private static final int PROTOCOL = 3 << 16;
     /// They override whatever the user has set for the role or the database.
     private static final String OPTIONS = "-c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0"
-            + " -c idle_session_timeout=0 -c default_transaction_read_only=off -c client_min_messages=warning"
+            + " -c idle_session_timeout=0 -c client_min_messages=warning"
             + " -c default_transaction_isolation=read\\ committed -c synchronous_commit=local -c jit=off"
             + " -c standard_conforming_strings=on -c log_statement=none -c log_min_duration_statement=-1";
 
@@ -58,6 +58,8 @@ final class PgSession implements AutoCloseable {
             connection.write(ByteBuffer.allocate(8 + parameters.length).putInt(8 + parameters.length).putInt(PROTOCOL)
                     .put(parameters).array());
             results();
+            // Not an option, so that `reset_val` still shows the user's value.
+            query("set default_transaction_read_only = off");
         } catch (IOException e) {
             connection.close();
             throw e;

@@ -172,7 +172,7 @@ final class PgStandby implements PgStage {
             return CopyDriver.BUSY_MILLIS;
         }
         if (history.get().stream().noneMatch(end -> end.term() == timeline && row.replayed() <= end.offset())) {
-            return PgRebuild.afterShutdown(driver, primary, now);
+            return PgRebuild.afterShutdown(driver, primary, true, now);
         }
         if (newest == primary.term() || history.get().stream().anyMatch(end -> end.term() == newest)) {
             return connect(primary, now);
@@ -233,7 +233,7 @@ final class PgStandby implements PgStage {
             System.err.println("fci-copy: " + (behindSince == NEVER
                     ? "the primary no longer has the WAL that this copy needs"
                     : "this copy makes no progress"));
-            return driver.shutDown(0, now, new PgRebuild(driver, primary, false));
+            return driver.shutDown(0, now, new PgRebuild(driver, primary));
         }
         return CopyDriver.IDLE_MILLIS;
     }

@@ -42,11 +42,20 @@ final class PgUserSettings {
     ///
     /// @param fixed FCI's values
     List<String> overridden(Map<String, String> fixed) {
-        var wanted = new TreeMap<String, String>();
-        valid.orElse(List.of()).forEach(row -> wanted.put(row.getFirst(), row.get(1)));
+        var wanted = values();
         return wanted.keySet().stream()
                 .filter(name -> fixed.containsKey(name) && !normal(fixed.get(name)).equals(normal(wanted.get(name))))
                 .toList();
+    }
+
+    boolean isOn(String name) {
+        return normal(values().getOrDefault(name, "")).equals("on");
+    }
+
+    private Map<String, String> values() {
+        var values = new TreeMap<String, String>();
+        valid.orElse(List.of()).forEach(row -> values.put(row.getFirst(), row.get(1)));
+        return values;
     }
 
     private static String normal(String value) {

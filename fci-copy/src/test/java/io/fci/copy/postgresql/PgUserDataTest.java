@@ -2,6 +2,7 @@ package io.fci.copy.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.copy.testing.Await;
 import io.fci.copy.testing.Installation;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
@@ -12,6 +13,7 @@ import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -124,11 +126,40 @@ class PgUserDataTest {
     }
 
     @Test
-    void aCopyKeepsItsDataWhileThePrimaryHasAnUnreadableFile() throws Exception {
+    void aReadOnlyPrimarySaysSoAndStillPassesItsCheck() throws Exception {
+        PgGroup.set(n1, "default_transaction_read_only = on");
+        group.createDatabase(n1);
+        n1.start().adopt();
+        group.promote(n1);
+        var status = n1.await("refuses writes", each -> each.details().facts().has(CopyFacts.Fault.REFUSES_WRITES));
+        assertThat(status.trouble()).isEmpty();
+    }
+
+    @Test
+    void aPrimaryWithoutAFreeSenderCannotBeCloned() throws Exception {
+        group.start(n1);
+        var socket = PgGroup.layout(n1).home().resolve(".s.PGSQL." + group.port());
+        var senders = new ArrayList<PgSession>();
+        try {
+            for (int left = Integer.parseInt(group.sql(n1, "show max_wal_senders")); left > 0; left--) {
+                senders.add(new PgSession(socket, Installation.USER, true, Await.LIMIT));
+                senders.getLast().query("set application_name = feed");
+            }
+            n1.await("cannot be cloned", status -> status.details().facts().has(CopyFacts.Fault.NOT_CLONEABLE));
+        } finally {
+            for (var sender : senders) {
+                sender.close();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"notes", "base/5/notes"})
+    void aCopyKeepsItsDataWhileThePrimaryHasAnUnreadableFile(String name) throws Exception {
         group.start(n1, n2);
         var id = n1.dataId();
         group.failOverAndDiverge(n2);
-        var unreadable = Files.writeString(PgGroup.layout(n2).data().resolve("notes"), "private");
+        var unreadable = Files.writeString(PgGroup.layout(n2).data().resolve(name), "private");
         Files.setPosixFilePermissions(unreadable, Set.of());
         n2.await("cannot be cloned", status -> status.details().facts().has(CopyFacts.Fault.NOT_CLONEABLE));
         n1.start().order(group.follow());
@@ -137,6 +168,24 @@ class PgUserDataTest {
         Files.delete(unreadable);
         n1.awaitIdOtherThan(id);
         assertThat(n1.statuses()).noneMatch(status -> status.phase() == CopyReport.Phase.CLONING);
+    }
+
+    @Test
+    void aPrimaryThatCrashesBeforeItsFirstCheckpointIsRewound() throws Exception {
+        group.start(n1, n2);
+        var id = n2.dataId();
+        Installation.run("kill", "-STOP",
+                group.sql(n2, "select pid from pg_stat_activity where backend_type = 'checkpointer'"));
+        n1.seal();
+        group.promote(n2, n1);
+        group.attach(n1);
+        group.commit();
+        group.failOverAndDiverge(n1);
+        n2.start().order(group.follow());
+        n2.awaitIdOtherThan(id);
+        group.awaitCaughtUp(n2);
+        assertThat(n2.statuses()).noneMatch(status -> status.phase() == CopyReport.Phase.CLONING);
+        group.assertExactlyAcknowledgedRows(n2);
     }
 
     @Test

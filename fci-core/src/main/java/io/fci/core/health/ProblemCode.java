@@ -70,7 +70,7 @@ public enum ProblemCode {
     ARCHIVE_GAP(Severity.CRITICAL),
     /// A standby has an unused replication slot that is not FCI's. It retains WAL, and may hold back vacuum.
     STRANDED_SLOT(Severity.WARNING),
-    /// The primary has tablespaces or an unreadable file, so a lost copy could not be replaced.
+    /// The primary has tablespaces, an unreadable file or no free WAL sender, so a lost copy could not be replaced.
     PRIMARY_NOT_CLONEABLE(Severity.WARNING),
     /// The group stays on a node that fails a [requirement](requirements.md).
     REQUIREMENT_FAILED(Severity.CRITICAL),
