@@ -1,7 +1,8 @@
 """Adds numbers to a set in Redis, and checks later that the acknowledged ones are there.
 
-Its arguments, its file and its output are those of scripts/lib/pg_ledger.py.
+Its arguments, its file and its output are those of scripts/lib/pg_ledger.py. REDISCLI_AUTH may have a password.
 """
+import os
 import select
 import socket
 import sys
@@ -14,12 +15,21 @@ WRITE_SECONDS = 1.0
 CHECK_SECONDS = 30.0
 
 
+def connect(address: str, seconds: float) -> socket.socket:
+    connection = socket.create_connection((address, PORT), seconds)
+    if password := os.environ.get("REDISCLI_AUTH"):
+        # A wrong password shows in the reply to the next command.
+        connection.sendall(f"AUTH {password}\r\n".encode())
+        connection.makefile("rb").readline()
+    return connection
+
+
 def write(address: str, path: str) -> None:
     number = time.time_ns() // 1000
     with open(path, "a", buffering=1) as acknowledged:
         while not select.select([sys.stdin], [], [], PAUSE_SECONDS)[0]:
             try:
-                with socket.create_connection((address, PORT), CONNECT_SECONDS) as connection:
+                with connect(address, CONNECT_SECONDS) as connection:
                     connection.settimeout(WRITE_SECONDS)
                     replies = connection.makefile("rb")
                     while not select.select([sys.stdin], [], [], PAUSE_SECONDS)[0]:
@@ -34,7 +44,7 @@ def write(address: str, path: str) -> None:
 
 
 def members(address: str) -> set[int]:
-    with socket.create_connection((address, PORT), CHECK_SECONDS) as connection:
+    with connect(address, CHECK_SECONDS) as connection:
         connection.sendall(b"SMEMBERS ledger\r\n")
         replies = connection.makefile("rb")
         head = replies.readline()

@@ -112,7 +112,7 @@ class DatabaseIncidentsIT {
             db.await(second + " is dropped", copies -> copies.is(second, "CATCHING_UP"));
             db.awaitCommit();
             // The third vote is a host that has lost its disk.
-            db.cutPower(List.of(primary, first));
+            db.volumes.cutPower(List.of(primary, first));
             db.wipe(first);
             lab.start(first);
             var blocked = db.await("the group is blocked, and the stale copy runs",
@@ -131,8 +131,8 @@ class DatabaseIncidentsIT {
             cutReplication(second);
             db.await(second + " is dropped", copies -> copies.is(second, "CATCHING_UP"));
             db.awaitCommit();
-            db.cutPower(lab.plan.nodes());
-            db.start(lab.plan.nodes());
+            db.volumes.cutPower(lab.plan.nodes());
+            db.volumes.start(lab.plan.nodes());
             assertThat(db.awaitComplete().owner()).isNotEqualTo(second);
         });
     }
@@ -169,7 +169,7 @@ class DatabaseIncidentsIT {
             List.of(first, second).forEach(DatabaseIncidentsIT::restoreReplication);
             var owner = db.await("it serves again", GroupCopies::isOnline).owner();
             boolean seen = hasRow(owner, 5);
-            db.cutPower(List.of(owner));
+            db.volumes.cutPower(List.of(owner));
             lab.start(owner);
             assertThat(hasRow(db.awaitComplete().owner(), 5)).isEqualTo(seen);
         });
@@ -184,7 +184,7 @@ class DatabaseIncidentsIT {
                             + " wait_event = 'SyncRep'");
             assertThat(commit.join().orFail().err()).contains("WARNING");
             assertThat(hasRow(primary, 6)).isTrue();
-            db.cutPower(List.of(primary));
+            db.volumes.cutPower(List.of(primary));
             db.await("a standby is promoted", copies -> List.of(first, second).contains(copies.owner()));
             List.of(first, second).forEach(DatabaseIncidentsIT::restoreReplication);
             lab.start(primary);
@@ -209,9 +209,9 @@ class DatabaseIncidentsIT {
     void incident08_aStandbyThatIsWipedBeforeItsConfirmationIsNotPromoted() {
         incident(() -> {
             // Without a quorum the log cannot learn of the loss, and still has the copy in its set.
-            db.cutPower(lab.plan.nodes());
+            db.volumes.cutPower(lab.plan.nodes());
             db.wipe(second);
-            db.start(List.of(first, second));
+            db.volumes.start(List.of(first, second));
             assertThat(db.await("it serves", copies -> copies.isOnline() && !copies.owner().equals(primary)).owner())
                     .isEqualTo(first);
             lab.start(primary);
@@ -266,7 +266,7 @@ class DatabaseIncidentsIT {
             var promoted = killPrimary();
             db.awaitSql(promoted, "not pg_is_in_recovery()");
             var taken = db.sql(promoted, timeline);
-            db.cutPower(List.of(promoted));
+            db.volumes.cutPower(List.of(promoted));
             lab.plan.others(promoted).forEach(DatabaseIncidentsIT::restoreReplication);
             lab.start(promoted);
             assertThat(db.sql(db.awaitComplete().owner(), timeline)).isGreaterThan(taken);
@@ -349,7 +349,7 @@ class DatabaseIncidentsIT {
             db.await(second + " is dropped", copies -> !copies.is(second, "IN_SYNC"));
             db.await(second + " is back",
                     copies -> Set.of("CATCHING_UP", "JOINING", "IN_SYNC").contains(copies.states().get(second)));
-            db.cutPower(List.of(second));
+            db.volumes.cutPower(List.of(second));
             db.awaitCommit();
             lab.start(second);
         });

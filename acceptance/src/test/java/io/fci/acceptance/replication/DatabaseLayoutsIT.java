@@ -150,7 +150,7 @@ class DatabaseLayoutsIT {
             db.startWriting();
             for (int round = 0; round < 3; round++) {
                 var owner = db.awaitComplete().owner();
-                db.cutPower(List.of(owner));
+                db.volumes.cutPower(List.of(owner));
                 db.awaitCommit();
                 lab.start(owner);
                 db.moveTo(db.awaitComplete().standbys().getFirst());

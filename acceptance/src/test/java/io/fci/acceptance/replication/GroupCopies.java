@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// The copies of a group, as `fci get group` shows them.
 ///
@@ -34,6 +35,17 @@ public record GroupCopies(String state, String owner, long epoch, boolean changi
                 copy.getAsJsonObject().get("state").getAsString().replace("STATE_", ""))));
         return new GroupCopies(group.state().replace("STATE_", ""), group.owner(), group.epoch(),
                 status.has("operation"), states, status);
+    }
+
+    /// For the report of a failure.
+    static String describe(Lab lab, String group) {
+        return lab.fci("status").out() + tail(lab.fci("history").out(), 60) + lab.plan.nodes().stream()
+                .map(node -> "\n" + node + ":\n" + tail(lab.fci("logs", group, "--node", node).out(), 40))
+                .collect(Collectors.joining());
+    }
+
+    private static String tail(String text, int lines) {
+        return text.lines().skip(Math.max(0, text.lines().count() - lines)).collect(Collectors.joining("\n"));
     }
 
     boolean isOnline() {

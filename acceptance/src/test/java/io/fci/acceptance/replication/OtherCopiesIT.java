@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -89,9 +88,7 @@ class OtherCopiesIT {
     }
 
     private static String redis(String host, String... command) {
-        return lab.onClient(Stream
-                .concat(Stream.of("redis-cli", "-h", host, "--no-auth-warning", "-a", "words"), Stream.of(command))
-                .toArray(String[]::new)).out().strip();
+        return RedisGroup.call(lab, host, command);
     }
 
     @Test
@@ -133,22 +130,7 @@ class OtherCopiesIT {
 
     private static void applyRedis(String name, String address, String arguments) {
         // Unlike a node's /tmp, this survives its restart.
-        var data = lab.file(name);
-        lab.plan.nodes().forEach(node -> lab.onNode(node, "mkdir", "-p", data.resolve(node).toString()).orFail());
-        apply(name + ".yaml", """
-                name: %s
-                spec:
-                  replication: {data_from: n1, allow_data_loss: true}
-                  resources:
-                    - id: redis
-                      replicated:
-                        driver: [redis]
-                        process:
-                          command: [/bin/sh, -c, 'exec /usr/bin/redis-server --dir "$0/$FCI_NODE" "$@"', %s,
-                            --requirepass, words, --repl-diskless-sync-delay, "0", %s]
-                          environment: {REDISCLI_AUTH: words}
-                    - {id: ip, depends_on: [{any_of: [redis]}], ip_address: {address: %s/24}}
-                """.formatted(name, data, arguments, address));
+        new RedisGroup(lab, name, address, lab.file(name)).apply("--repl-diskless-sync-delay, \"0\", " + arguments);
         awaitComplete(name);
     }
 

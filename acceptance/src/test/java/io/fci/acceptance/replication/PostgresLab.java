@@ -12,19 +12,18 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A lab whose hosts have a disk for PostgreSQL, and a client that writes to the group `db` all the time.
 final class PostgresLab implements AutoCloseable {
-    static final String HOME = "/var/lib/postgresql";
+    static final String HOME = DataVolumes.HOME;
     private static final Path LEDGER = Path.of(System.getProperty("fci.root"), "scripts/lib/pg_ledger.py");
 
     final Lab lab;
+    final DataVolumes volumes;
     final String address;
     /// Of the distribution's packages.
     final String version;
@@ -54,7 +53,7 @@ final class PostgresLab implements AutoCloseable {
                         answer -> answer.code() == 0
                                 && answer.json().getAsJsonObject("membership").getAsJsonArray("voters").size() == 3);
             }
-            lab.threeNodes("postgres", "--disk", "3G");
+            volumes = new DataVolumes(lab);
             version = sh("n1", "ls /etc/postgresql");
         } catch (Throwable e) {
             lab.close();
@@ -189,38 +188,8 @@ final class PostgresLab implements AutoCloseable {
                 .code() == 0;
     }
 
-    /// All at the same moment, and with everything that they have not flushed.
-    void cutPower(List<String> nodes) {
-        nodes.forEach(lab::pause);
-        for (var node : nodes) {
-            if (lab.plan.nodes().contains(node)) {
-                var own = Lab.directory().resolve("postgres").resolve(node);
-                Shell.run(Map.of(), GroupCopies.LIMIT,
-                        List.of("sh", "-ec", "\"$0\" \"$1\" /proc/$(cat \"$2\")/root" + HOME
-                                + " \"$(losetup --noheadings --output NAME --associated \"$3\")\"", Tool.python(),
-                                lab.bring("lose_writes.py").toString(),
-                                Lab.directory().resolve("nodes/" + node + "/init.pid").toString(),
-                                own.resolve("disk").toString()))
-                        .orFail();
-            }
-            lab.kill(node);
-        }
-    }
-
-    /// Gives a node that is off a new disk, which has only the parent of the data directory.
     void wipe(String node) {
-        var own = Lab.directory().resolve("postgres").resolve(node);
-        Shell.run(Map.of(), GroupCopies.LIMIT,
-                List.of("sh", "-ec", "cd \"$0\"; rm disk; truncate -s 3G disk; install -d -o postgres \"empty/$1\";"
-                        + " mkfs.ext4 -qF -d empty disk", own.toString(),
-                        Path.of(HOME).relativize(Path.of(data).getParent()).toString()))
-                .orFail();
-    }
-
-    /// At once, because a node without a quorum is not up before the others are.
-    void start(List<String> nodes) {
-        nodes.stream().map(node -> CompletableFuture.runAsync(() -> lab.start(node), Thread::startVirtualThread))
-                .toList().forEach(CompletableFuture::join);
+        volumes.wipe(node, Path.of(data).getParent());
     }
 
     void moveTo(String node) {
@@ -231,23 +200,12 @@ final class PostgresLab implements AutoCloseable {
         return lab.fci("history", "db", "-o", "json").orFail().out();
     }
 
-    /// For the report of a failure.
-    String describe() {
-        return lab.fci("status").out() + tail(lab.fci("history").out(), 60) + lab.plan.nodes().stream()
-                .map(node -> "\n" + node + ":\n" + tail(lab.fci("logs", "db", "--node", node).out(), 40))
-                .collect(Collectors.joining());
-    }
-
-    private static String tail(String text, int lines) {
-        return text.lines().skip(Math.max(0, text.lines().count() - lines)).collect(Collectors.joining("\n"));
-    }
-
     /// Adds the state of the cluster to a failure.
     void explaining(Runnable test) {
         try {
             test.run();
         } catch (AssertionError e) {
-            throw new AssertionError(e.getMessage() + "\n" + describe(), e);
+            throw new AssertionError(e.getMessage() + "\n" + GroupCopies.describe(lab, "db"), e);
         }
     }
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 6, unit = TimeUnit.HOURS)
 class RandomDatabaseFaultsIT {
     private static final int FAULTS = Integer.getInteger("fci.faults", 10);
+    private static final int BACKUP_FAULTS = Integer.getInteger("fci.faults", Boolean.getBoolean("fci.full") ? 20 : 4);
     private static final long SEED = Long.getLong("fci.seed", new Random().nextLong());
 
     private final Random random = new Random(SEED);
@@ -63,17 +64,16 @@ class RandomDatabaseFaultsIT {
     }
 
     @Test
-    @Tag("full")
     void theFirstBackupHasEveryRowAfterFaultsAndPlannedActions() {
         System.out.println("replay: ./scripts/dev acceptance agents -Dit.test='RandomDatabaseFaultsIT#theFirstBackup*'"
-                + " -Dfci.seed=" + SEED + " -Dfci.faults=" + FAULTS);
+                + " -Dfci.seed=" + SEED + " -Dfci.faults=" + BACKUP_FAULTS);
         try (var db = new PostgresLab(false)) {
             db.explaining(() -> {
                 var backups = new PgBackRest(db);
                 db.create(db.cluster(), "data_from: n1").orFail();
                 db.startWriting();
                 backups.takeBackup(db.awaitComplete().owner());
-                for (int done = 1; done <= FAULTS; done++) {
+                for (int done = 1; done <= BACKUP_FAULTS; done++) {
                     var copies = db.awaitComplete();
                     var node = random.nextBoolean() ? copies.owner() : copies.standbys().get(random.nextInt(2));
                     if (random.nextBoolean()) {
@@ -94,7 +94,7 @@ class RandomDatabaseFaultsIT {
                 }
                 var last = db.awaitComplete().owner();
                 backups.beginBacklog(last);
-                db.cutPower(List.of(last));
+                db.volumes.cutPower(List.of(last));
                 backups.endBacklog();
                 db.awaitCommit();
                 db.stopWriting();
@@ -123,13 +123,11 @@ class RandomDatabaseFaultsIT {
                 job.join();
             }
             case FULL_DISK -> {
-                var filler = PostgresLab.HOME + "/filler";
-                db.sh(node, "fallocate -l $(($(df --output=avail -B1 " + PostgresLab.HOME + " | tail -n 1) - 4000000)) "
-                        + filler + "; ! cat /dev/zero > " + filler + "2");
+                db.volumes.fill(node);
                 db.await("it is reported, and is not the primary", now -> now.isOnline() && !now.owner().equals(node)
                         && (now.says("volume is full") || !now.isComplete()));
                 db.awaitCommit();
-                db.sh(node, "rm " + filler + "*");
+                db.volumes.free(node);
             }
             case DRAIN -> {
                 db.lab.fci("drain", node).orFail();
@@ -148,15 +146,15 @@ class RandomDatabaseFaultsIT {
         var other = db.lab.plan.others(node).get(random.nextInt(db.lab.plan.nodes().size() - 1));
         switch (fault) {
             case POWER_CUT, WIPED_DISK -> {
-                db.cutPower(List.of(node));
+                db.volumes.cutPower(List.of(node));
                 if (fault == Fault.WIPED_DISK) {
                     db.wipe(node);
                 }
                 db.lab.start(node);
             }
             case POWER_CUT_OF_TWO -> {
-                db.cutPower(List.of(node, other));
-                db.start(List.of(node, other));
+                db.volumes.cutPower(List.of(node, other));
+                db.volumes.start(List.of(node, other));
             }
             case PARTITION ->
                 Stall.network(db.lab.plan, random.nextInt(4) == 0 ? List.of(node, other) : List.of(node), time).run();
@@ -180,7 +178,7 @@ class RandomDatabaseFaultsIT {
                         + " add rule inet cut out ip daddr != " + db.lab.plan.host(100) + " tcp sport 5432 drop'");
                 db.awaitCommit();
                 db.await("both standbys are dropped", _ -> db.history().split("COPY_DROPPED", -1).length > 2);
-                db.cutPower(List.of("n1"));
+                db.volumes.cutPower(List.of("n1"));
                 db.await("it waits for n1", copies -> copies.says("may lack the last writes of n1"));
                 db.lab.fci("online", "db", "--node", "n2", "--accept-data-loss").orFail();
                 db.awaitCommit();

@@ -1,0 +1,42 @@
+package io.fci.acceptance.replication;
+
+import io.fci.acceptance.Lab;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/// A replicated Redis group with a password and an address.
+///
+/// @param data each host keeps its files in a directory below this, which has the host's name
+record RedisGroup(Lab lab, String name, String address, Path data) {
+    static final String PASSWORD = "words";
+
+    /// Creates or updates the group.
+    ///
+    /// @param arguments of the server, in YAML's flow style
+    void apply(String arguments) {
+        lab.plan.nodes().forEach(node -> lab.onNode(node, "mkdir", "-p", data.resolve(node).toString()).orFail());
+        var file = lab.file(name + ".yaml");
+        PostgresLab.write(file, """
+                name: %s
+                spec:
+                  replication: {data_from: n1, allow_data_loss: true}
+                  resources:
+                    - id: redis
+                      replicated:
+                        driver: [redis]
+                        process:
+                          command: [/bin/sh, -c, 'exec /usr/bin/redis-server --dir "$0/$FCI_NODE" "$@"', %s, %s,
+                                    --requirepass, %s]
+                          environment: {REDISCLI_AUTH: %<s}
+                    - {id: ip, depends_on: [{any_of: [redis]}], ip_address: {address: %s/24}}
+                """.formatted(name, data, arguments, PASSWORD, address));
+        lab.fci("apply", "-f", file.toString(), "--allow-disruption").orFail();
+    }
+
+    /// Empty if the server does not answer.
+    static String call(Lab lab, String host, String... command) {
+        return lab.onClient(Stream.concat(
+                Stream.of("timeout", "10", "redis-cli", "-h", host, "--no-auth-warning", "-a", PASSWORD),
+                Stream.of(command)).toArray(String[]::new)).out().strip();
+    }
+}
