@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 final class ArchiveCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     /// Relative to the data directory. Backups leave it out, and tools find the status files that they expect in it.
-    private static final String STAGE = "pg_wal/fci_archive";
+    static final String STAGE = "pg_wal/fci_archive";
     private static final String FETCHED = STAGE + "/RECOVERYXLOG";
 
     private final PgLayout layout;
@@ -29,6 +29,20 @@ final class ArchiveCommand {
         MISSING,
         /// The command has failed. Many refuse a file that they have already, and nothing can check that.
         REFUSED
+    }
+
+    /// The user's command has timed out, or could not be started.
+    static final class Unfinished extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        Unfinished(String message, Throwable cause) {
+            super(message, cause);
+        }
+
+        @Override
+        public String toString() {
+            return getMessage();
+        }
     }
 
     ArchiveCommand(PgLayout layout) throws IOException, InterruptedException {
@@ -106,8 +120,8 @@ final class ArchiveCommand {
         ended.acquire();
         try {
             return job.result();
-        } catch (CopyFailure e) {
-            throw new IOException(e);
+        } catch (IOException | CopyFailure e) {
+            throw new Unfinished("the command for " + name + " failed: " + e.getMessage(), e);
         }
     }
 }

@@ -3,8 +3,10 @@ package io.fci.copy.postgresql;
 import io.fci.copy.driver.DurableFile;
 import io.fci.core.state.CopyPosition;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.regex.Pattern;
 
 /// What a copy knows to be in the WAL archive. Knowledge only grows, so the copies can merge theirs in any order. The
@@ -65,6 +67,18 @@ final class ArchiveLedger {
             DurableFile.write(file, text);
         }
         led = timeline;
+    }
+
+    /// Removes the last line if it names a primary. With that line, a start takes a missing segment for an archived
+    /// one, so it has to go before anything else removes segments, also on a full volume.
+    static void endTerm(Path data) throws IOException {
+        var file = data.resolve(FILE);
+        int end = DurableFile.read(file).lastIndexOf("\nled ");
+        if (end >= 0) {
+            try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                channel.truncate(end + 1L).force(true);
+            }
+        }
     }
 
     /// Without earlier knowledge, the archive is taken to have all that precedes the server's own queue.

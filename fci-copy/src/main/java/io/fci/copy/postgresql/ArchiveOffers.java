@@ -24,8 +24,8 @@ final class ArchiveOffers {
     private final ArchiveLedger ledger;
     private final ArchiveSpool spool;
     private final Map<WalFiles.Segment, Refusal> refusals = new HashMap<>();
-    /// The round in which each file last failed, so that none holds up the others.
-    private final Map<WalFiles.Segment, Integer> failedIn = new HashMap<>();
+    /// The round in which each file was last offered, so that none holds up the others.
+    private final Map<WalFiles.Segment, Integer> offeredIn = new HashMap<>();
     /// The round in which an `archive_library` was given each file through the server's queue.
     private final Map<WalFiles.Segment, Integer> queued = new HashMap<>();
     private int rounds;
@@ -70,20 +70,18 @@ final class ArchiveOffers {
         }
         var command = new ArchiveCommand(layout);
         int failures = 0;
-        failedIn.keySet().retainAll(Set.copyOf(files));
+        offeredIn.keySet().retainAll(Set.copyOf(files));
         refusals.keySet().retainAll(Set.copyOf(files));
-        for (var file : files.stream().sorted(Comparator.comparing(each -> failedIn.getOrDefault(each, 0)))
+        for (var file : files.stream().sorted(Comparator.comparing(each -> offeredIn.getOrDefault(each, 0)))
                 .limit(MAX_OFFERS).toList()) {
+            offeredIn.put(file, rounds);
             if (isArchived(file, offer(command, file), next)) {
                 ledger.archived.add(file);
                 ledger.store(ledger.led);
                 refusals.remove(file);
-            } else {
-                failedIn.put(file, rounds);
-                // A probe costs a segment, so each one has to serve all the files that may be duplicates.
-                if (++failures >= MAX_FAILURES && !refusals.containsKey(file)) {
-                    break;
-                }
+            } else if (++failures >= MAX_FAILURES && !refusals.containsKey(file)) {
+                // Possible duplicates go on, because a probe costs a segment and has to serve them all.
+                break;
             }
         }
         failedRounds = failures == 0 ? 0 : failedRounds + 1;

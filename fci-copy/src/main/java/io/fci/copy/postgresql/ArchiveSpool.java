@@ -63,8 +63,7 @@ final class ArchiveSpool {
         copy(wanted, maxSegments());
     }
 
-    /// For the segments that a new primary has replayed. They come only once, and the former primary leaves them out
-    /// of its own spool if that is beyond `wal_limit`.
+    /// For the server's own segments at a promotion or a rebuild. No other copy may have them, and they come only once.
     void copyBeyondLimit(List<WalFiles.Segment> wanted) throws IOException {
         copy(wanted, Long.MAX_VALUE);
     }
@@ -89,18 +88,21 @@ final class ArchiveSpool {
 
     /// Whether the volume can spare another segment.
     boolean hasRoom() throws IOException {
-        return missingReserve() <= 0;
+        return freeSegments() > reservedSegments();
     }
 
-    /// In segments.
-    private long missingReserve() throws IOException {
-        return Math.max(RESERVED_SEGMENTS, PgArchive.keptSegments(layout, wal))
-                - layout.freeBytes() / wal.segmentBytes();
+    private long freeSegments() throws IOException {
+        return layout.freeBytes() / wal.segmentBytes();
     }
 
-    /// A former primary's backlog may exceed `wal_limit`. No other copy has all of it, so it stays while there is room.
+    private long reservedSegments() throws IOException {
+        return Math.max(RESERVED_SEGMENTS, PgArchive.keptSegments(layout, wal));
+    }
+
+    /// A former primary's backlog may exceed `wal_limit`. No other copy has all of it, so it stays until the server has
+    /// used half of its reserve. The other half keeps a copied segment from displacing an older one.
     void trim() throws IOException {
-        long missing = missingReserve();
+        long missing = reservedSegments() / 2 - freeSegments();
         if (missing > 0) {
             discard(Math.min(missing, segments().size() - maxSegments()));
         }

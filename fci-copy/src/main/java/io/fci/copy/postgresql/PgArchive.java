@@ -4,12 +4,14 @@ import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,6 +22,7 @@ import java.util.stream.Stream;
 /// No failure here may keep the server from starting, or from being promoted or rebuilt.
 final class PgArchive {
     private static final long ROUND_MILLIS = 2_000;
+    private static final int MAX_FAILED_ROUNDS = 5;
 
     private final PgLayout layout;
     private final String node;
@@ -82,14 +85,12 @@ final class PgArchive {
             ledger.assumeComplete(files, new PgTimelines(files.directory()).newest());
         }
         adopted = false;
+        ArchiveLedger.endTerm(layout.data());
     }
 
     private void spoolOldSegments(WalFiles files) throws IOException, InterruptedException {
         var redo = files.parse(layout.control().getOrDefault("Latest checkpoint's REDO WAL file", ""));
-        // The user's slots may need old segments, and keep them.
-        boolean hasSlots = PgData.list(layout.data().resolve("pg_replslot")).stream()
-                .anyMatch(slot -> !slot.getFileName().toString().startsWith(PgPrimaryAccess.SLOT_PREFIX));
-        if (ledger.isKnown() && !hasSlots && redo.isPresent()
+        if (ledger.isKnown() && redo.isPresent()
                 && Files.notExists(layout.data().resolve("backup_label"))) {
             var spool = new ArchiveSpool(layout, files);
             var backlog = unarchived(files, spool);
@@ -97,7 +98,8 @@ final class PgArchive {
             long bound = backlog.isEmpty()
                     ? 0
                     : Math.min(redo.get().number(), backlog.getLast().number() + 1 - keptSegments(layout, files) / 2);
-            spool.move(backlog.stream().filter(segment -> segment.number() < bound).toList());
+            long reserved = PgSlots.oldestOfUsers(layout.data()) / files.segmentBytes();
+            spool.move(backlog.stream().filter(segment -> segment.number() < Math.min(bound, reserved)).toList());
         }
     }
 
@@ -110,9 +112,10 @@ final class PgArchive {
         ledTerm = 0;
         try {
             ArchiveRetention.unshare(layout);
+            PgData.deleteTree(layout.data().resolve(ArchiveCommand.STAGE));
             if (wal.isPresent() && ledger.isKnown()) {
                 var spool = new ArchiveSpool(layout, wal.get());
-                spool.copy(unarchived(wal.get(), spool));
+                spool.copyBeyondLimit(unarchived(wal.get(), spool));
             }
         } catch (IOException e) {
             log(e);
@@ -163,6 +166,7 @@ final class PgArchive {
     }
 
     private Void repeat(PrimaryArchiver archiver, ArchiveRetention retention) throws InterruptedException {
+        int failedRounds = 0;
         while (true) {
             var lead = leading;
             try {
@@ -173,9 +177,14 @@ final class PgArchive {
                     retention.round(primary);
                     findings = PrimaryArchiver.Findings.NONE;
                 }
+                failedRounds = 0;
             } catch (IOException e) {
-                findings = new PrimaryArchiver.Findings(findings.faults(), "it cannot look after the archive: " + e,
-                        false);
+                var faults = new TreeSet<>(findings.faults());
+                if (lead.isPresent()
+                        && (++failedRounds >= MAX_FAILED_ROUNDS || e instanceof ArchiveCommand.Unfinished)) {
+                    faults.add(CopyFacts.Fault.ARCHIVE_FAILS);
+                }
+                findings = new PrimaryArchiver.Findings(faults, "it cannot look after the archive: " + e, false);
             }
             Thread.sleep(findings.busy() ? 0 : ROUND_MILLIS);
         }

@@ -45,7 +45,7 @@ final class PgCloneCheck {
 
     private static boolean isUnreadable(Path file) {
         return !Files.isReadable(file) && (Files.isRegularFile(file) || Files.isDirectory(file))
-                // The server may have created it since the first look.
+        // The server may have created it since the first look.
                 && !Files.isReadable(file);
     }
 

@@ -20,7 +20,7 @@ record PgPrimaryAccess(PgLayout layout, CopyGoal.Follow primary, String node) {
             + " options='-c tcp_keepalives_idle=1 -c tcp_keepalives_interval=1 -c tcp_user_timeout=1500'";
     private static final String TOOLS = " dbname=postgres keepalives_idle=5 keepalives_interval=2 keepalives_count=10"
             + " options='-c statement_timeout=0 -c search_path=pg_catalog -c tcp_keepalives_idle=5 -c"
-            + " tcp_keepalives_interval=2 -c jit=off'";
+            + " tcp_keepalives_interval=2 -c jit=off -c default_transaction_isolation=read\\\\ committed'";
 
     /// A slot exists only on the primary of its epoch, so a copy cannot attach to any other server.
     static String slot(long epoch, String node) {

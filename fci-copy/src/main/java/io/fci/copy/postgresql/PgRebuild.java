@@ -16,16 +16,19 @@ final class PgRebuild implements PgStage {
     private static final long MIN_RETRY_MILLIS = 1_000;
     private static final long MAX_RETRY_MILLIS = 60_000;
     private static final long STALL_MILLIS = 30_000;
-    /// Fails if the primary has a file that neither a rewind nor a clone could read. It enters only the server's own
-    /// directories, because others may be links, which a clone skips.
+    private static final int MAX_UNREADABLE_ATTEMPTS = 3;
+    /// Fails if the primary has a file that neither a rewind nor a clone could read, in the directories that match.
     private static final String READ_FILES = """
             with recursive files (name) as (
                 select pg_ls_dir('.', true, false)
                 union all select name || '/' || pg_ls_dir(name, true, false) from files
-                where name ~ '^(global|base|base/[0-9]+|pg_xact)$')
+                where name ~ '%s' and (pg_stat_file(name, true)).isdir)
             select sum(case when file.isdir then (select count(*) from pg_ls_dir(name, true, false))
                 when file.size > 0 then length(pg_read_binary_file(name, 0, 0, true)) end)
             from files, pg_stat_file(name, true) file""";
+    private static final String OWN_DIRECTORIES = "^(global|base|base/[0-9]+|pg_xact)$";
+    /// The depth is limited, because a link may form a loop.
+    private static final String ALL_DIRECTORIES = "^(?!pg_wal$)[^/]+(/[^/]+){0,5}$";
 
     private final PgDriver driver;
     private final CopyGoal.Follow primary;
@@ -37,6 +40,7 @@ final class PgRebuild implements PgStage {
     /// Whether the last attempt got past its checks.
     private volatile boolean began;
     private Optional<BackgroundJob<Boolean>> job = Optional.empty();
+    private int unreadableAttempts;
     private long retryAt;
     private long retryMillis = MIN_RETRY_MILLIS;
     private String problem = "";
@@ -115,7 +119,7 @@ final class PgRebuild implements PgStage {
             throw new IOException("the primary has tablespaces, which FCI cannot clone");
         }
         PgData.requireNoMount(layout.data());
-        access.run(READ_FILES, PgPrimary.UNBOUNDED);
+        boolean readable = isAllReadable(facts[1].equals("0"));
         if (rewinds) {
             requireConnection();
         }
@@ -125,23 +129,42 @@ final class PgRebuild implements PgStage {
         if (rewinds) {
             rewind(layout, facts[1].equals("0"));
         } else {
-            clone(layout, Long.parseLong(facts[2]));
+            clone(layout, Long.parseLong(facts[2]), readable);
         }
+        ArchiveLedger.endTerm(driver.data().work());
         hostFiles.restoreInto(driver.data().work());
         driver.data().install();
         hostFiles.forget();
         return true;
     }
 
+    /// An unreadable file outside the server's own directories may be behind a link, which only a clone skips.
+    /// That is then tried, beside the old data.
+    private boolean isAllReadable(boolean cloneable) throws IOException, InterruptedException {
+        try {
+            access.run(READ_FILES.formatted(ALL_DIRECTORIES), PgPrimary.UNBOUNDED);
+            return true;
+        } catch (IOException e) {
+            access.run(READ_FILES.formatted(OWN_DIRECTORIES), PgPrimary.UNBOUNDED);
+            if (rewinds) {
+                // The first failure may have been that of the connection, or the file may just have been removed.
+                rewinds = !cloneable || ++unreadableAttempts < MAX_UNREADABLE_ATTEMPTS;
+                throw e;
+            }
+            return false;
+        }
+    }
+
     /// @param cloneable whether a clone could follow a rewind that fails
     private void rewind(PgLayout layout, boolean cloneable) throws IOException, InterruptedException {
         // pg_rewind takes the primary's timeline from its last checkpoint.
         access.run("checkpoint", PgPrimary.UNBOUNDED);
-        if (!cloneable) {
+        boolean needsCheckpoint = diverged && PgRewindTarget.needsCheckpoint(layout);
+        // Without that checkpoint, a dry run could never pass.
+        if (!cloneable && !needsCheckpoint) {
             layout.run(PgPrimary.UNBOUNDED, "pg_rewind", "--dry-run", "--no-ensure-shutdown", "--target-pgdata",
                     layout.data().toString(), "--source-server", access.forTools());
         }
-        boolean needsCheckpoint = diverged && PgRewindTarget.needsCheckpoint(layout);
         began = true;
         driver.data().moveToWork();
         if (needsCheckpoint) {
@@ -163,8 +186,14 @@ final class PgRebuild implements PgStage {
     }
 
     /// The stale copy stays until the clone is complete, if there is room for both.
-    private void clone(PgLayout layout, long bytes) throws IOException, InterruptedException {
-        long erasable = driver.data().mayErase() ? PgData.size(layout.data()) : 0;
+    private void clone(PgLayout layout, long bytes, boolean readable) throws IOException, InterruptedException {
+        // A clone needs two, and this question has one of them.
+        if (!access.ask("(select count(*) from pg_stat_replication) < current_setting('max_wal_senders')::int",
+                PgLayout.TOOL_TIMEOUT).equals("true")) {
+            throw new IOException("a clone needs two of the primary's max_wal_senders, and only one is free");
+        }
+        boolean mayErase = readable && driver.data().mayErase();
+        long erasable = mayErase ? PgData.size(layout.data()) : 0;
         driver.archive().makeRoom(bytes - erasable - layout.freeBytes());
         long free = layout.freeBytes() + erasable;
         if (free < bytes) {
@@ -172,7 +201,7 @@ final class PgRebuild implements PgStage {
                     + (free >> 20) + " MB free");
         }
         began = true;
-        if (driver.data().mayErase() && layout.freeBytes() < 2 * bytes) {
+        if (mayErase && layout.freeBytes() < 2 * bytes) {
             driver.data().moveToWork();
             driver.data().clearWork();
         }

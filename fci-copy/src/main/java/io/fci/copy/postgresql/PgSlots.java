@@ -2,10 +2,17 @@ package io.fci.copy.postgresql;
 
 import io.fci.core.replication.CopyGoal;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.stream.Collectors;
 
 /// The primary's replication slots: one for each other copy, which keeps its WAL up to the limit.
 final class PgSlots {
+    /// Of `restart_lsn` in a slot's file (`ReplicationSlotOnDisk`).
+    private static final int RESTART_OFFSET = 96;
+
     private PgSlots() {}
 
     static void create(PgSession session, CopyGoal.Lead lead) throws IOException {
@@ -25,5 +32,20 @@ final class PgSlots {
     private static String names(CopyGoal.Lead lead) {
         return lead.standbys().stream().map(node -> PgPrimaryAccess.slot(lead.epoch(), node))
                 .collect(Collectors.joining(",", "'{", "}'::name[]"));
+    }
+
+    /// The oldest position that the user's slots keep on a server that does not run.
+    static long oldestOfUsers(Path data) throws IOException {
+        long oldest = Long.MAX_VALUE;
+        for (var slot : PgData.list(data.resolve("pg_replslot"))) {
+            var state = slot.resolve("state");
+            if (!slot.getFileName().toString().startsWith(PgPrimaryAccess.SLOT_PREFIX)
+                    && state.toFile().length() >= RESTART_OFFSET + Long.BYTES) {
+                long restart = ByteBuffer.wrap(Files.readAllBytes(state)).order(ByteOrder.nativeOrder())
+                        .getLong(RESTART_OFFSET);
+                oldest = restart == 0 ? oldest : Math.min(oldest, restart);
+            }
+        }
+        return oldest;
     }
 }

@@ -2,6 +2,7 @@ package io.fci.copy.postgresql;
 
 import io.fci.core.state.CopyFacts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -67,6 +68,7 @@ final class PrimaryArchiver {
         }
         var lastGap = gap();
         collect(term, otherCopies);
+        restoreStatusFiles(term);
         var owed = owed(term);
         spool.keepOnly(owed);
         var available = available(owed, term);
@@ -90,6 +92,7 @@ final class PrimaryArchiver {
         if (owed.isEmpty()) {
             return;
         }
+        spool.keepOnly(owed);
         spool.trim();
         spool.copyBeyondLimit(spool.replayed(owed));
         peers.poll(otherCopies, ledger);
@@ -100,6 +103,16 @@ final class PrimaryArchiver {
         for (var segment : wanted.without(gap()).first(ArchiveOffers.MAX_OFFERS)) {
             if (!peers.fetch(segment, spool)) {
                 return;
+            }
+        }
+    }
+
+    /// A power failure can lose them. The server would then queue those segments, and a duplicate could block it.
+    private void restoreStatusFiles(long term) throws IOException {
+        for (var segment : wal.segmentsIn(wal.directory())) {
+            if (segment.timeline() < term && !wal.isComplete(segment)
+                    && (ledger.archived.contains(segment) || spool.has(segment))) {
+                Files.write(wal.done(segment), new byte[0]);
             }
         }
     }

@@ -11,6 +11,7 @@ import io.fci.core.state.CopyFacts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,7 @@ class PgArchiveTest {
     private void configure(TestCopy copy, boolean canRestore) throws IOException {
         Files.writeString(copy.directory.resolve("environment"), "ARCHIVE = '" + archive + "' # a comment\n");
         PgGroup.set(copy, "archive_mode = on", "cluster_name = 'with a space'",
+                "default_transaction_isolation = serializable",
                 "archive_command = 'while test -e " + hang + "; do sleep 0.1; done;"
                         + " test ! -e $ARCHIVE/%f && cp %p $ARCHIVE/new$$ && mv $ARCHIVE/new$$ $ARCHIVE/%f'",
                 canRestore ? "restore_command = 'cp $ARCHIVE/%f %p'" : "");
@@ -120,6 +122,10 @@ class PgArchiveTest {
         group.skipTerm();
         group.promote(n2);
         assertRestoreHasEveryRow();
+        var wal = WalFiles.of(PgGroup.layout(n2));
+        assertThat(wal.segmentsIn(wal.directory())).filteredOn(wal.history(group.term())::contains)
+                .filteredOn(segment -> segment.timeline() < group.term()).as("the server must not queue these again")
+                .isNotEmpty().allMatch(segment -> Files.exists(wal.done(segment)));
     }
 
     @Test
@@ -132,9 +138,11 @@ class PgArchiveTest {
         n3.seal();
         group.promote(n2, n3);
         var partial = "%08X.*\\.partial".formatted(group.term() - 1);
-        Await.until("it is archived", () -> PgData.list(archive).stream()
-                .anyMatch(file -> file.getFileName().toString().matches(partial)));
+        var file = PgData.list(PgGroup.layout(n2).wal()).stream()
+                .filter(each -> each.getFileName().toString().matches(partial)).findFirst().orElseThrow();
         n2.crash();
+        // Its archiver usually gets this far.
+        Files.copy(file, archive.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
         group.promote(n3);
         assertRestoreHasEveryRow();
     }
@@ -217,11 +225,32 @@ class PgArchiveTest {
             group.awaitCaughtUp(n2);
             group.sql(n2, "checkpoint");
         }
+        var reserved = group.sql(n1, "select lsn from pg_create_physical_replication_slot('feed', true)");
+        assertThat(PgSlots.oldestOfUsers(PgGroup.layout(n1).data())).isEqualTo(PgTimelines.offset(reserved));
+        // As on a full volume. The second start must not take the moved segments for archived ones.
+        var obstacle = preventLedgerWrites(n1);
         n1.seal();
+        n1.stop();
+        Files.delete(obstacle);
+        n1.start().seal();
         group.promote(n2, n1);
         group.attach(n1);
         Files.delete(hang);
         assertRestoreHasEveryRow();
+    }
+
+    private static Path preventLedgerWrites(TestCopy copy) throws Exception {
+        var obstacle = PgGroup.layout(copy).data().resolve(ArchiveLedger.FILE + ".new");
+        Await.until("no write is in progress", obstacle.toFile()::mkdir);
+        return obstacle;
+    }
+
+    @Test
+    void roundsThatKeepFailingAreAFault() throws Exception {
+        start(true);
+        preventLedgerWrites(n1);
+        writeSegments(1);
+        n1.await("reports it", status -> status.details().facts().has(CopyFacts.Fault.ARCHIVE_FAILS));
     }
 
     @Test

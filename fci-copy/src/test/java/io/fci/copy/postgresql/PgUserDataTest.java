@@ -146,6 +146,9 @@ class PgUserDataTest {
                 senders.getLast().query("set application_name = feed");
             }
             n1.await("cannot be cloned", status -> status.details().facts().has(CopyFacts.Fault.NOT_CLONEABLE));
+            senders.removeLast().close();
+            n2.start().order(group.follow());
+            n2.await("does not begin", status -> status.details().note().contains("only one is free"));
         } finally {
             for (var sender : senders) {
                 sender.close();
@@ -154,11 +157,12 @@ class PgUserDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"notes", "base/5/notes"})
+    @ValueSource(strings = {"notes", "base/5/notes", "log/notes"})
     void aCopyKeepsItsDataWhileThePrimaryHasAnUnreadableFile(String name) throws Exception {
         group.start(n1, n2);
         var id = n1.dataId();
         group.failOverAndDiverge(n2);
+        Installation.giveToUser(Files.createDirectory(PgGroup.layout(n2).data().resolve("log")));
         var unreadable = Files.writeString(PgGroup.layout(n2).data().resolve(name), "private");
         Files.setPosixFilePermissions(unreadable, Set.of());
         n2.await("cannot be cloned", status -> status.details().facts().has(CopyFacts.Fault.NOT_CLONEABLE));
@@ -172,15 +176,18 @@ class PgUserDataTest {
 
     @Test
     void aPrimaryThatCrashesBeforeItsFirstCheckpointIsRewound() throws Exception {
-        group.start(n1, n2);
+        var n3 = group.addCopy();
+        group.start(n1, n2, n3);
         var id = n2.dataId();
         Installation.run("kill", "-STOP",
                 group.sql(n2, "select pid from pg_stat_activity where backend_type = 'checkpointer'"));
-        n1.seal();
-        group.promote(n2, n1);
-        group.attach(n1);
+        n3.seal();
+        group.awaitCaughtUp(n2);
+        n1.crash();
+        group.promote(n2, n3);
+        group.attach(n3);
         group.commit();
-        group.failOverAndDiverge(n1);
+        group.failOverAndDiverge(n3);
         n2.start().order(group.follow());
         n2.awaitIdOtherThan(id);
         group.awaitCaughtUp(n2);
