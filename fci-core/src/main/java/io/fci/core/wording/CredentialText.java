@@ -21,6 +21,8 @@ public final class CredentialText {
             Pattern.compile("(?i)--[a-z-]{0,32}" + SECRET_NAME + " (?!-)" + VALUE),
             // Redis quotes a line of its configuration that it rejects.
             Pattern.compile("(?i)\\b(?:requirepass|masterauth|tls-[a-z-]{1,20}-pass)[ \\t]+([^\\n]{1,4096})"),
+            // That may be a misspelt one of those.
+            Pattern.compile(">>> '[^\\s']{1,64}[ \\t]+([^\\n]{1,4096})'"),
             Pattern.compile("(?i)\\buser [^\\n>]{1,512} >([^\\n]{1,4096})"),
             Pattern.compile("\\b(?:Bearer|Basic) ([A-Za-z0-9._~+/=-]{8,})"),
             Pattern.compile("://[^\\s/:@]{0,256}:([^\\s/]{1,256})@"),
@@ -31,7 +33,7 @@ public final class CredentialText {
 
     /// Every match contains one of these. Looking for them is far faster than the patterns.
     private static final List<String> HINTS = List.of("pass", "pwd", "secret", "token", "key", "credential", "bearer",
-            "basic", "auth", "user ", "://", "fci1.");
+            "basic", "auth", "user ", "://", "fci1.", ">>> ");
 
     /// The guard's `SecretNames` has the same pattern, and `CopySecretsTest` keeps the two equal.
     private static final Pattern VARIABLE = Pattern.compile("PASS|PWD|SECRET|TOKEN|KEY|CREDENTIAL|AUTH$",

@@ -27,7 +27,8 @@ class CopySecretsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {">>> 'masterauth plum # comment'", ">>> 'requirepass \"a plum\" x'",
-            ">>> 'tls-key-file-pass plum x'", ">>> 'user app on >plum +@al'", "mount -o auth=plum"})
+            ">>> 'tls-key-file-pass plum x'", ">>> 'user app on >plum +@al'", ">>> 'requirepas \"plum\"'",
+            "mount -o auth=plum"})
     void aRejectedLineOfRedisShowsNoPassword(String line) {
         assertThat(CredentialText.redact(line)).doesNotContain("plum");
     }
