@@ -23,6 +23,14 @@ public final class LocalConnection implements AutoCloseable {
     private final ByteBuffer input = ByteBuffer.allocate(8 << 10).flip();
     private final Duration timeout;
 
+    public static final class NoResponse extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NoResponse(Duration timeout) {
+            super("no response within " + timeout.toSeconds() + " s");
+        }
+    }
+
     public LocalConnection(Path socket, Duration timeout) throws IOException {
         this.timeout = timeout;
         try {
@@ -93,7 +101,7 @@ public final class LocalConnection implements AutoCloseable {
                 throw new InterruptedIOException("cancelled");
             }
         }
-        throw new IOException("no response within " + timeout.toSeconds() + " s");
+        throw new NoResponse(timeout);
     }
 
     @Override

@@ -61,4 +61,7 @@ interface DriverVerbs {
     default void stopped() throws InterruptedException {}
 
     void waitFor(List<String> dataIds) throws IOException, InterruptedException;
+
+    /// The server has exited before its first answer. The daemon starts it again.
+    default void startFailed(List<String> command) throws InterruptedException {}
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
@@ -36,8 +37,8 @@ final class RedisFiles {
     void setDataAside() throws IOException {
         var info = redis.info();
         boolean hasKeys = hasKeys(info);
-        if (Files.exists(dump) && (!hasKeys || !"0".equals(info.get("aof_enabled")))) {
-            DurableFile.sync(Files.move(dump, freeNameBeside(dump)).getParent());
+        if (!hasKeys || !"0".equals(info.get("aof_enabled"))) {
+            setUnloadedDumpAside();
         }
         if (hasKeys) {
             // Without this setting, a replica that has no link refuses the command.
@@ -45,6 +46,18 @@ final class RedisFiles {
                     List.of("CONFIG", "SET", SERVE_STALE, redis.setting(SERVE_STALE))));
             DurableFile.sync(Files.createLink(freeNameBeside(dump), dump).getParent());
         }
+    }
+
+    /// With `appendonly`, Redis ignores its dump, and overwrites it with the next snapshot.
+    ///
+    /// @return its new name
+    Optional<Path> setUnloadedDumpAside() throws IOException {
+        if (Files.notExists(dump)) {
+            return Optional.empty();
+        }
+        var aside = Files.move(dump, freeNameBeside(dump));
+        DurableFile.sync(aside.getParent());
+        return Optional.of(aside);
     }
 
     static boolean hasKeys(Map<String, String> info) {

@@ -15,17 +15,20 @@ import java.util.stream.Stream;
 /// @param histories the server's latest replication IDs, oldest first
 /// @param stored the position of the files if they have none themselves, as an append-only file never does
 /// @param hadKeys at that position; an empty server has then lost its files
-record RedisPositionFile(String group, List<History> histories, CopyPosition stored, boolean hadKeys) {
+/// @param appended at that position; empty without an append-only file
+record RedisPositionFile(String group, List<History> histories, CopyPosition stored, boolean hadKeys,
+        Optional<AppendOnlyEnd> appended) {
     static final String NAME = "fci.position";
     private static final int MAX_HISTORIES = 16;
     private static final Pattern HISTORY = Pattern.compile("history (\\w{1,64}) ([0-9]{1,18}) ([0-9]{1,18})");
-    private static final Pattern STORED = Pattern.compile("stored ([0-9]{1,18}) ([0-9]{1,18}) (keys|empty)");
+    private static final Pattern STORED = Pattern
+            .compile("stored ([0-9]{1,18}) ([0-9]{1,18}) (keys|empty)(?: ([0-9]{1,18}) ([0-9]{1,18}))?");
 
     /// @param fork the offset from which the data is of this term
     record History(String id, long term, long fork) {}
 
     static RedisPositionFile empty(String group) {
-        return new RedisPositionFile(group, List.of(), CopyPosition.UNKNOWN, false);
+        return new RedisPositionFile(group, List.of(), CopyPosition.UNKNOWN, false, Optional.empty());
     }
 
     /// What is damaged, or is about another group, counts as unknown.
@@ -36,11 +39,14 @@ record RedisPositionFile(String group, List<History> histories, CopyPosition sto
         var histories = text.lines().map(HISTORY::matcher).filter(Matcher::matches)
                 .map(line -> new History(line.group(1), Long.parseLong(line.group(2)), Long.parseLong(line.group(3))))
                 .toList();
-        var file = new RedisPositionFile(group, histories, CopyPosition.UNKNOWN, false);
+        var file = new RedisPositionFile(group, histories, CopyPosition.UNKNOWN, false, Optional.empty());
         return text.lines().map(STORED::matcher).filter(Matcher::matches).findFirst()
                 .map(line -> file.storing(
                         new CopyPosition(Long.parseLong(line.group(1)), Long.parseLong(line.group(2))),
-                        line.group(3).equals("keys")))
+                        line.group(3).equals("keys"),
+                        Optional.ofNullable(line.group(4))
+                                .map(sequence -> new AppendOnlyEnd(Long.parseLong(sequence),
+                                        Long.parseLong(line.group(5))))))
                 .orElse(file);
     }
 
@@ -48,7 +54,8 @@ record RedisPositionFile(String group, List<History> histories, CopyPosition sto
         return "group " + group + "\n"
                 + histories.stream().map(each -> "history " + each.id() + " " + each.term() + " " + each.fork() + "\n")
                         .collect(Collectors.joining())
-                + "stored " + stored.term() + " " + stored.offset() + (hadKeys ? " keys\n" : " empty\n");
+                + "stored " + stored.term() + " " + stored.offset() + (hadKeys ? " keys" : " empty")
+                + appended.map(end -> " " + end.sequence() + " " + end.bytes()).orElse("") + "\n";
     }
 
     Optional<History> history(String id) {
@@ -59,11 +66,21 @@ record RedisPositionFile(String group, List<History> histories, CopyPosition sto
         var all = Stream.concat(histories.stream().filter(each -> !each.id().equals(next.id())), Stream.of(next))
                 .toList();
         return new RedisPositionFile(group, all.subList(Math.max(0, all.size() - MAX_HISTORIES), all.size()), stored,
-                hadKeys);
+                hadKeys, appended);
     }
 
-    RedisPositionFile storing(CopyPosition position, boolean hasKeys) {
-        return new RedisPositionFile(group, histories, position, hasKeys);
+    RedisPositionFile storing(CopyPosition position, boolean hasKeys, Optional<AppendOnlyEnd> end) {
+        return new RedisPositionFile(group, histories, position, hasKeys, end);
+    }
+
+    /// False if the append-only file has been shortened since, as by a repair, or has been enabled or disabled.
+    boolean describes(Optional<AppendOnlyEnd> present) {
+        return present.map(end -> appended.filter(end::reaches).isPresent()).orElse(appended.isEmpty());
+    }
+
+    /// Without the stored position, unless that [#describes] the files.
+    RedisPositionFile checkedAgainst(Optional<AppendOnlyEnd> present) {
+        return describes(present) ? this : storing(CopyPosition.UNKNOWN, false, present);
     }
 
     /// A replica adopts its new primary's ID before it has received the end of the previous term.

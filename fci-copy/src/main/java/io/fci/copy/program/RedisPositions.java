@@ -15,6 +15,8 @@ import java.util.Optional;
 final class RedisPositions {
     private static final long RETRY_MILLIS = 10_000;
 
+    /// Whether the server has loaded an append-only file that lacks its last data.
+    final boolean loadedOtherData;
     private final Path path;
     private RedisPositionFile file;
     private RedisPositionFile written;
@@ -24,7 +26,7 @@ final class RedisPositions {
     private Optional<RedisPositionFile.History> expected = Optional.empty();
     private CopyPosition position = CopyPosition.UNKNOWN;
     private boolean hasKeys;
-    private boolean persistent;
+    private RedisSettings settings;
     /// A full synchronisation has emptied the server, and has not finished.
     private boolean flushed;
     /// Whether an exit in order leaves all data in the files. Redis also exits with 0 if its append-only file lacks
@@ -35,13 +37,20 @@ final class RedisPositions {
     private Optional<Sample> sample = Optional.empty();
     private String lastSave = "";
 
-    private record Sample(CopyPosition position, boolean hasKeys, long millis) {}
+    private record Sample(CopyPosition position, boolean hasKeys, Optional<AppendOnlyEnd> end, long millis) {}
 
     /// @param trusted whether the file is about the data that the server has loaded
-    RedisPositions(Path directory, String group, boolean trusted) throws IOException {
+    RedisPositions(Path directory, String group, boolean trusted, RedisSettings settings) throws IOException {
+        this.settings = settings;
         path = directory.resolve(RedisPositionFile.NAME);
-        file = RedisPositionFile.parse(trusted ? DurableFile.read(path) : "", group);
-        written = file;
+        written = RedisPositionFile.parse(trusted ? DurableFile.read(path) : "", group);
+        var end = appendedEnd();
+        file = written.checkedAgainst(end);
+        loadedOtherData = end.isPresent() && !written.histories().isEmpty() && !written.describes(end);
+    }
+
+    private Optional<AppendOnlyEnd> appendedEnd() {
+        return AppendOnlyEnd.of(path.getParent(), settings);
     }
 
     static long offset(Map<String, String> info) {
@@ -79,10 +88,10 @@ final class RedisPositions {
         long link = Long.parseLong(info.getOrDefault("slave_repl_offset", Long.toString(offset(info))));
         flushed = link <= 1 && (link != offset(info) || loading)
                 && (flushed || loading || (hasKeys && !RedisFiles.hasKeys(info)));
-        persistent = settings.isPersistent();
+        this.settings = settings;
         hasKeys = RedisFiles.hasKeys(info);
         position = locate(info);
-        if (persistent) {
+        if (settings.isPersistent()) {
             record(info, syncing, settings.syncMillis(), now);
             if (owned) {
                 write(now);
@@ -94,7 +103,7 @@ final class RedisPositions {
     private CopyPosition locate(Map<String, String> info) {
         var found = flushed ? CopyPosition.UNKNOWN : file.loaded(info);
         // Without persistence, a dump that a synchronisation has left is no measure of the data.
-        return found.term() == 0 && !persistent && !isPrimary(info) ? CopyPosition.UNKNOWN : found;
+        return found.term() == 0 && !settings.isPersistent() && !isPrimary(info) ? CopyPosition.UNKNOWN : found;
     }
 
     private void record(Map<String, String> info, boolean syncing, long syncMillis, long now) {
@@ -110,16 +119,16 @@ final class RedisPositions {
             }
         } else if (isPrimary(info) && "0".equals(info.get("repl_backlog_active")) && !save.equals(lastSave)) {
             // Such a primary leaves its ID out of its snapshots.
-            file = lastSave.isEmpty() ? file : file.storing(position, hasKeys);
+            file = lastSave.isEmpty() ? file : file.storing(position, hasKeys, Optional.empty());
         }
         lastSave = save;
     }
 
     private void recordAppended(boolean works, long syncMillis, long now) {
         var due = sample.filter(each -> works && now - each.millis() >= syncMillis);
-        due.ifPresent(each -> file = file.storing(each.position(), each.hasKeys()));
+        due.ifPresent(each -> file = file.storing(each.position(), each.hasKeys(), each.end()));
         if (!works || due.isPresent() || sample.isEmpty()) {
-            sample = Optional.of(new Sample(position, hasKeys, now)).filter(_ -> works);
+            sample = Optional.of(new Sample(position, hasKeys, appendedEnd(), now)).filter(_ -> works);
         }
     }
 
@@ -149,8 +158,8 @@ final class RedisPositions {
             writing.get().cancel();
             writing = Optional.empty();
         }
-        if (persistent && position.term() > 0) {
-            file = savesAll ? file.storing(position, hasKeys) : file;
+        if (settings.isPersistent() && position.term() > 0) {
+            file = savesAll ? file.storing(position, hasKeys, appendedEnd()) : file;
             DurableFile.write(path, file.text());
             written = file;
         }

@@ -17,9 +17,10 @@ import java.util.TreeSet;
 
 /// The settings of a Redis server that decide whether it keeps and accepts writes.
 ///
+/// @param appendFile relative to the data directory, and without the parts' endings; empty unless the server appends
 /// @param syncMillis after which a write is in the append-only file, even after a power failure
 /// @param overridden the names of the settings that the user's file has, and FCI replaces
-record RedisSettings(boolean appendOnly, boolean snapshots, boolean stopsAfterFailedSave, long minReplicas,
+record RedisSettings(Optional<Path> appendFile, boolean snapshots, boolean stopsAfterFailedSave, long minReplicas,
         long syncMillis, List<String> overridden) {
     /// Without the lazy flush, a large server is silent for so long before a full synchronisation that it is killed.
     /// Without a backlog, a primary's offset would no longer count its writes.
@@ -33,13 +34,20 @@ record RedisSettings(boolean appendOnly, boolean snapshots, boolean stopsAfterFa
 
     static RedisSettings of(RedisClient redis, List<String> overridden) throws IOException {
         var minReplicas = redis.setting("min-replicas-to-write");
-        return new RedisSettings(redis.setting("appendonly").equals("yes"), !redis.setting("save").isEmpty(),
+        var appendFile = redis.setting("appendonly").equals("yes")
+                ? Optional.of(appendFile(redis))
+                : Optional.<Path>empty();
+        return new RedisSettings(appendFile, !redis.setting("save").isEmpty(),
                 redis.setting("stop-writes-on-bgsave-error").equals("yes"),
                 minReplicas.isEmpty() ? 0 : Long.parseLong(minReplicas),
                 redis.setting("appendfsync").equals("no") || redis.setting("no-appendfsync-on-rewrite").equals("yes")
                         ? WRITEBACK_MILLIS
                         : SYNC_MILLIS,
                 overridden);
+    }
+
+    static Path appendFile(RedisClient redis) throws IOException {
+        return Path.of(redis.setting("appenddirname"), redis.setting("appendfilename"));
     }
 
     static List<String> overriddenIn(String configFile) throws IOException {
@@ -77,13 +85,13 @@ record RedisSettings(boolean appendOnly, boolean snapshots, boolean stopsAfterFa
     }
 
     boolean isPersistent() {
-        return appendOnly || snapshots;
+        return appendFile.isPresent() || snapshots;
     }
 
-    CopyFacts facts(Map<String, String> info, Optional<FormerData> former) {
+    CopyFacts facts(Map<String, String> info, Optional<FormerData> former, Optional<Path> unloadedDump) {
         var faults = new TreeSet<CopyFacts.Fault>();
         var remarks = new ArrayList<String>();
-        if ((appendOnly && "err".equals(info.get("aof_last_write_status")))
+        if ((appendFile.isPresent() && "err".equals(info.get("aof_last_write_status")))
                 || (snapshots && stopsAfterFailedSave && "err".equals(info.get("rdb_last_bgsave_status")))) {
             faults.add(CopyFacts.Fault.CANNOT_STORE);
         }
@@ -91,6 +99,9 @@ record RedisSettings(boolean appendOnly, boolean snapshots, boolean stopsAfterFa
             faults.add(CopyFacts.Fault.REFUSES_WRITES);
             remarks.add(why);
         });
+        unloadedDump.ifPresent(
+                dump -> remarks.add("its append-only file did not have its last data, and Redis then loads no"
+                        + " snapshot; that is kept as " + dump));
         if (!overridden.isEmpty()) {
             remarks.add("FCI overrides " + String.join(", ", overridden));
         }

@@ -23,12 +23,12 @@ import java.util.stream.Stream;
 
 /// Controls Redis over a Unix socket of its own. Redis cannot make writes wait, so it is always asynchronous.
 final class RedisVerbs implements DriverVerbs {
+    static final String ID_FILE = "fci.copy";
     /// Redis has no replica without a master, so a sealed copy has one that refuses every connection.
     private static final List<String> NOBODY = List.of("127.0.0.1", "1");
     private static final Pattern REPLICA = Pattern
             .compile("ip=([^,]+),port=[0-9]+,state=online,offset=([0-9]{1,18}),.*");
     private static final long SETTINGS_MILLIS = 2_000;
-    private static final long MAX_SCRIPT_MILLIS = 300_000;
 
     private final Path socket = Files.createTempDirectory("fci-redis").resolve("socket");
     private final RedisClient redis = new RedisClient(socket);
@@ -42,7 +42,8 @@ final class RedisVerbs implements DriverVerbs {
     private volatile boolean hasFollowed;
     private Optional<RedisSettings> settings = Optional.empty();
     private long settingsAt;
-    private OptionalLong busySince = OptionalLong.empty();
+    private final RedisBusyCheck busyCheck = new RedisBusyCheck(this::millis);
+    private Optional<Path> unloadedDump = Optional.empty();
     private volatile Optional<Path> directory = Optional.empty();
     private volatile Optional<RedisCloneProgress> clone = Optional.empty();
 
@@ -74,7 +75,11 @@ final class RedisVerbs implements DriverVerbs {
 
     @Override
     public synchronized Report status() throws IOException {
-        var info = info();
+        return busyCheck.run(this::report);
+    }
+
+    private Report report() throws IOException {
+        var info = redis.info();
         if ("1".equals(info.get("loading")) && !"1".equals(info.get("master_sync_in_progress"))) {
             throw new IOException("Redis is loading its data");
         }
@@ -85,29 +90,18 @@ final class RedisVerbs implements DriverVerbs {
         var place = directory.orElseThrow();
         temporaryDump = Optional.of(place.resolve("temp-" + info.get("process_id") + ".rdb"));
         if (positions.isEmpty()) {
-            positions = Optional.of(new RedisPositions(place, group, !dataId.isEmpty() && current.isPersistent()));
+            var loaded = new RedisPositions(place, group, !dataId.isEmpty() && current.isPersistent(), current);
+            unloadedDump = loaded.loadedOtherData ? new RedisFiles(redis).setUnloadedDumpAside() : Optional.empty();
+            positions = Optional.of(loaded);
+            busyCheck.watch(info.getOrDefault("process_id", "0"));
         }
         var position = positions.get().observe(info, current, !dataId.isEmpty(), millis());
         var former = dataId.isEmpty() && current.isPersistent()
-                ? former(line, place, info)
+                ? former(line, place, info, current)
                 : Optional.<FormerData>empty();
         return new Report(RedisPositions.isPrimary(info), dataId, OptionalLong.of(position.term()), position.offset(),
-                "up".equals(info.get("master_link_status")), followers(info), current.facts(info, former));
-    }
-
-    /// A script blocks every client, but a kill would lose more than it gains, unless the script never ends.
-    private Map<String, String> info() throws IOException {
-        try {
-            var info = redis.info();
-            busySince = OptionalLong.empty();
-            return info;
-        } catch (RedisClient.Refused e) {
-            busySince = e.code.equals("BUSY") ? OptionalLong.of(busySince.orElse(millis())) : OptionalLong.empty();
-            if (millis() - busySince.orElse(millis()) > MAX_SCRIPT_MILLIS) {
-                throw new IOException("Redis has been running one script for five minutes", e);
-            }
-            throw e;
-        }
+                "up".equals(info.get("master_link_status")), followers(info),
+                current.facts(info, former, unloadedDump.filter(Files::exists)));
     }
 
     private RedisSettings settings(Map<String, String> info) throws IOException {
@@ -126,19 +120,21 @@ final class RedisVerbs implements DriverVerbs {
     }
 
     /// @param line of the ID file, which is not this copy's
-    private static Optional<FormerData> former(String line, Path place, Map<String, String> info) throws IOException {
+    private static Optional<FormerData> former(String line, Path place, Map<String, String> info,
+            RedisSettings settings) throws IOException {
         var words = line.split(" ", -1);
         if (words.length != 3 || words[0].equals("rebuilding") || !RedisFiles.hasKeys(info)) {
             return Optional.empty();
         }
-        var file = RedisPositionFile.parse(DurableFile.read(place.resolve(RedisPositionFile.NAME)), words[0]);
+        var file = RedisPositionFile.parse(DurableFile.read(place.resolve(RedisPositionFile.NAME)), words[0])
+                .checkedAgainst(AppendOnlyEnd.of(place, settings));
         return Optional.of(new FormerData(Names.abbreviate(words[0]), file.loaded(info), List.of()));
     }
 
     private Path idFile() throws IOException {
         var current = Path.of(redis.setting("dir"));
         directory = Optional.of(current);
-        return current.resolve("fci.copy");
+        return current.resolve(ID_FILE);
     }
 
     @Override
@@ -242,6 +238,15 @@ final class RedisVerbs implements DriverVerbs {
             }
         } catch (IOException e) {
             System.err.println("fci-copy: cannot record the position: " + e);
+        }
+    }
+
+    @Override
+    public void startFailed(List<String> command) throws InterruptedException {
+        try {
+            RedisTailRepair.run(command, socket, owner());
+        } catch (IOException e) {
+            System.err.println("fci-copy: cannot check the append-only file: " + e.getMessage());
         }
     }
 

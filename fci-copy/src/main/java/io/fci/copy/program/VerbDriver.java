@@ -34,6 +34,7 @@ public final class VerbDriver implements CopyDriver {
     private final DriverVerbs verbs;
     private final CopyObservation seen;
     private final Runnable wake;
+    private final List<String> command;
     private final ServerProcess server;
     private Optional<Running> running = Optional.empty();
     /// What the last verbs have achieved; empty if that is unknown.
@@ -61,8 +62,8 @@ public final class VerbDriver implements CopyDriver {
         this.verbs = verbs;
         this.seen = seen;
         this.wake = wake;
-        this.server = new ServerProcess("its server",
-                Stream.concat(command.stream(), verbs.serverArguments().stream()).toList(), Map.of(), wake);
+        this.command = Stream.concat(command.stream(), verbs.serverArguments().stream()).toList();
+        this.server = new ServerProcess("its server", this.command, Map.of(), wake);
     }
 
     /// @param arguments the length of the driver's command, that command, and the server's
@@ -79,8 +80,15 @@ public final class VerbDriver implements CopyDriver {
         if (terminating && running.filter(each -> !each.job().isDone()).isPresent()) {
             return IDLE_MILLIS;
         }
-        server.requireAlive();
         verbs.open(goal);
+        try {
+            server.requireAlive();
+        } catch (CopyFailure e) {
+            if (!answered) {
+                verbs.startFailed(command);
+            }
+            throw e;
+        }
         if (!promoted && seen.run.equals(goal.retiredRun())) {
             seen.run = CopyObservation.randomId();
         }
@@ -317,7 +325,8 @@ public final class VerbDriver implements CopyDriver {
         }
         if (answered && !seen.faults.contains(CopyFacts.Fault.REFUSES_FCI)) {
             try {
-                if (promoted && asynchronous && seen.persistence.equals(Optional.of(FinalPosition.Persistence.NONE))) {
+                if (promoted && asynchronous && running.isEmpty()
+                        && seen.persistence.equals(Optional.of(FinalPosition.Persistence.NONE))) {
                     // Only the standbys can keep its last writes.
                     verbs.demote(false);
                 }

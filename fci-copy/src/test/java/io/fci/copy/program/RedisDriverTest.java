@@ -192,10 +192,12 @@ class RedisDriverTest {
         group.attach(n2.start());
         n2.seal();
         group.put(n1, "last");
+        // A primary that is being demoted no longer reports its fork.
+        var follow = group.follow();
         n1.needed = true;
         n1.order(new CopyGoal.Seal());
         n1.await("asks for more time", CopyStatus::saving);
-        n2.order(group.follow());
+        n2.order(follow);
         var end = n1.seal().details().end().orElseThrow();
         assertThat(end.isReachedBy(n2.seal().offer().orElseThrow())).isTrue();
         assertThat(group.keys(n2)).contains("last");

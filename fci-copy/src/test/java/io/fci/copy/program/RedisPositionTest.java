@@ -1,14 +1,17 @@
 package io.fci.copy.program;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.copy.driver.DurableFile;
 import io.fci.copy.testing.Await;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
+import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.FormerData;
 import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -53,6 +56,44 @@ class RedisPositionTest {
         group.attach(n2);
         n2.crash();
         group.attach(n2.start());
+    }
+
+    @Test
+    void aShortenedAppendOnlyFileHasNoPosition() throws Exception {
+        start(RedisGroup.Persistence.APPEND_ONLY);
+        n1.seal();
+        n1.stop();
+        Files.write(n1.disk.resolve("appendonlydir/appendonly.aof.1.incr.aof"),
+                "*3\r\n$3\r\nSET\r\n$5\r\nfirst\r\n$0\r\n\r\n".getBytes(UTF_8));
+        assertThat(offer(n1.start())).isEqualTo(CopyPosition.UNKNOWN);
+        assertThat(group.keys(n1)).containsExactly("first");
+        n1.stop();
+        assertThat(offer(n1.start())).isEqualTo(CopyPosition.UNKNOWN);
+    }
+
+    @Test
+    void aSnapshotIsKeptIfTheServerRestartsWithANewAppendOnlyFile() throws Exception {
+        start(RedisGroup.Persistence.SNAPSHOTS);
+        n1.seal();
+        n1.stop();
+        group.use(RedisGroup.Persistence.APPEND_ONLY, n1);
+        assertThat(offer(n1.start())).isEqualTo(CopyPosition.UNKNOWN);
+        assertThat(n1.status().details().facts().remarks()).contains("dump.rdb.before-fci");
+        n1.stop();
+        assertThat(group.dumpsSetAside(n1)).singleElement().asString().contains("second");
+    }
+
+    @Test
+    void zerosAtTheEndOfAnAppendOnlyFileCostOneRestartAndNoData() throws Exception {
+        start(RedisGroup.Persistence.APPEND_ONLY);
+        var before = offer(n1);
+        n1.stop();
+        Files.writeString(n1.disk.resolve("appendonlydir/appendonly.aof.1.incr.aof"), "*3\r\n" + "\0".repeat(100_000),
+                StandardOpenOption.APPEND);
+        n1.start().order(new CopyGoal.Seal());
+        n1.awaitExit();
+        assertThat(offer(n1.start())).isEqualTo(before);
+        assertThat(group.keys(n1)).containsExactly("first", "second");
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The position for answers of `INFO` that a real server gives only for a moment, or only in other versions.
 class RedisPositionsTest {
-    private static final RedisSettings APPEND_ONLY = new RedisSettings(true, false, true, 0, 2_000, List.of());
+    private static final RedisSettings APPEND_ONLY = new RedisSettings(Optional.of(Path.of("appendonly.aof")), false,
+            true, 0, 2_000, List.of());
     private static final CopyPosition STREAMED = new CopyPosition(7, 500);
 
     @TempDir
@@ -29,7 +31,7 @@ class RedisPositionsTest {
 
     @BeforeEach
     void follow() throws IOException {
-        positions = new RedisPositions(directory, "group", true);
+        positions = new RedisPositions(directory, "group", true, APPEND_ONLY);
         positions.expect("a", 7, 100);
         assertThat(observe()).isEqualTo(STREAMED);
     }

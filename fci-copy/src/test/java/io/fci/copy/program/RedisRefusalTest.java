@@ -2,6 +2,7 @@ package io.fci.copy.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.testing.Installation;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
@@ -36,6 +37,23 @@ class RedisRefusalTest {
         group.call(n1, "CONFIG", "SET", setting, value);
         assertThat(n1.seal().details().end()).isPresent();
         assertThat(n1.statuses()).allMatch(each -> each.trouble().isEmpty());
+    }
+
+    @Test
+    void aSilentServerHangsOnlyIfItUsesNoCpu() throws Exception {
+        // The script then blocks the server as a slow command does, without the reply BUSY.
+        group.set(n1, "lua-time-limit 3600000");
+        group.start(n1, "key");
+        var pid = group.info(n1, "process_id");
+        var command = new BackgroundJob<>(() -> group.call(n1, "EVAL", "while true do end", "0"), () -> {});
+        try {
+            assertThat(awaitFault(CopyFacts.Fault.REFUSES_FCI).details().note()).contains("long command");
+            Installation.run("kill", "-STOP", pid);
+            n1.await("hangs", status -> !status.trouble().isEmpty());
+        } finally {
+            command.cancel();
+            n1.crash();
+        }
     }
 
     @Test

@@ -116,7 +116,7 @@ public final class Wording {
             case VOLUME_STALLED -> "its data volume does not respond";
             case VOLUME_FAILS -> "its data volume refuses writes";
             case VOLUME_FULL -> "its data volume is full";
-            case REFUSES_FCI -> "its server refuses FCI's requests";
+            case REFUSES_FCI -> "its server refuses FCI's requests, or is too busy for them";
             case REFUSES_WRITES -> "its server refuses writes";
             case CANNOT_STORE -> "its server cannot write to its disk";
             case ARCHIVE_FAILS -> "its WAL is not being archived";
