@@ -1,8 +1,8 @@
 package io.fci.acceptance.replication;
 
 import io.fci.acceptance.Lab;
-import io.fci.acceptance.Tool;
 import io.fci.acceptance.Shell;
+import io.fci.acceptance.Tool;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,8 @@ final class DataVolumes {
                 + " ! cat /dev/zero > $0/filler2", HOME).orFail();
     }
 
+    /// Durably, or the next power cut would fill the volume again.
     void free(String node) {
-        lab.onNode(node, "rm", HOME + "/filler", HOME + "/filler2").orFail();
+        lab.onNode(node, "sh", "-ec", "rm $0/filler $0/filler2; sync $0", HOME).orFail();
     }
 }
