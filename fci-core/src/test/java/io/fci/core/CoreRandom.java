@@ -676,7 +676,8 @@ public final class CoreRandom {
             case 3 -> new Command.AcceptDataLoss(groupName(), nodeName(), maybeNatural());
             case 4 -> new Command.RebuildCopy(groupName(), nodeName());
             case 5 -> new Command.SetMember(groupName(), nodeName(), natural(), maybe(this::text));
-            default -> new Command.ReportCopy(groupName(), nodeName(), copyReport(), new Replication.Secret(text()));
+            default -> new Command.ReportCopy(groupName(), nodeName(), copyReport(), new Replication.Secret(text()),
+                    maybeNatural());
         };
     }
 

@@ -578,8 +578,14 @@ public sealed interface Command {
     /// Replaces the report of a node's copy.
     ///
     /// @param secret becomes the group's if that has none yet, because rules cannot draw random numbers
-    record ReportCopy(GroupName group, NodeName node, CopyReport report,
-            Replication.Secret secret) implements OfCopies {
+    /// @param replaces the `reportedAt` of the report that this one follows. The rules of an asynchronous group draw
+    ///        lasting conclusions from each report, so a late one must not take effect
+    record ReportCopy(GroupName group, NodeName node, CopyReport report, Replication.Secret secret,
+            OptionalLong replaces) implements OfCopies {
+        public ReportCopy(GroupName group, NodeName node, CopyReport report, Replication.Secret secret) {
+            this(group, node, report, secret, OptionalLong.empty());
+        }
+
         @Override
         public Optional<Feature> needs() {
             if (!report.details().facts().equals(CopyFacts.NONE)) {
@@ -589,6 +595,7 @@ public sealed interface Command {
                 return Optional.of(Feature.VOLUME_PROBES);
             }
             return Optional.of(report.details().catchingUp() || report.details().end().isPresent()
+                    || replaces.isPresent()
                     ? Feature.LOSSLESS_SWITCHOVERS
                     : Feature.COPIES);
         }

@@ -76,7 +76,7 @@ public final class CopyGoals {
     }
 
     /// Only a primary that has been promoted is followed, and only that of the newest epoch.
-    private static Optional<CopyGoal.Task> follow(State state, Group group, NodeName self) {
+    static Optional<CopyGoal.Task> follow(State state, Group group, NodeName self) {
         var replication = group.replication();
         return group.owner().filter(owner -> !owner.node().equals(self) && !replication.copy(self).isKept())
                 .flatMap(owner -> replication.term().fork().map(fork -> new CopyGoal.Follow(

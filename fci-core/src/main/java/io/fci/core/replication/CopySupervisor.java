@@ -22,6 +22,7 @@ import io.fci.core.status.Times;
 import io.fci.core.wording.Wording;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Follows one process of a copy: what the log is told about it, which changes of the set it proposes as the primary,
 /// and when it has failed. Times are as in [SetPlanner].
@@ -146,7 +147,10 @@ public final class CopySupervisor {
                 : Optional.of(new Command.ReportCopy(group.name(), self, next,
                         group.replication().secret().equals(Replication.Secret.NONE)
                                 ? secret
-                                : Replication.Secret.NONE));
+                                : Replication.Secret.NONE,
+                        CopyStates.keepsLastWrites(state, group)
+                                ? OptionalLong.of(group.replication().copy(self).reportedAt())
+                                : OptionalLong.empty()));
     }
 
     /// The caller has proposed a report.
@@ -172,7 +176,7 @@ public final class CopySupervisor {
         // A standby that streams again is reported at once, because moves wait for that.
         boolean recovered = current.phase() == Phase.STANDBY && note.isEmpty();
         boolean wasSealed = known.flatMap(CopyReport::offer).isPresent();
-        return new CopyReport(epoch, attempt, current.run(), current.phase(), current.dataId(),
+        var report = new CopyReport(epoch, attempt, current.run(), current.phase(), current.dataId(),
                 current.offer().map(offer -> withStoredTerm(group, offer, current.dataId())),
                 new CopyReport.Details(details.port(), backlog,
                         planner.stalledMillis() >= CopyStates.policy(group).standbyTimeoutMillis(),
@@ -186,6 +190,8 @@ public final class CopySupervisor {
                         Feature.COPY_FACTS.isIn(state)
                                 ? facts(group, settled.map(CopyReport.Details::facts).orElse(details.facts()))
                                 : CopyFacts.NONE));
+        // The log could still have this report at the next failover, when the copy has received more.
+        return asynchronous && CopyGoals.follow(state, group, self).isPresent() ? report.following() : report;
     }
 
     /// A server that is starting has not said yet whether it has persistence.

@@ -6,6 +6,8 @@ import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyReport.Phase;
+import io.fci.core.state.CopyStanding;
+import io.fci.core.state.FinalPosition;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Replication;
@@ -37,7 +39,12 @@ public final class ObedientCopies {
         var last = group.replication().copy(node).report();
         var dataId = last.map(CopyReport::dataId).orElse("");
         boolean owns = group.owner().filter(owner -> owner.node().equals(node)).isPresent();
-        var withoutData = last.map(CopyReport::phase).filter(each -> each != Phase.PRIMARY).orElse(Phase.EMPTY);
+        boolean asynchronous = CopyStates.keepsLastWrites(state, group);
+        // A clone ends with its primary, and an asynchronous group waits to hear that.
+        boolean abandoned = asynchronous && group.owner().isEmpty()
+                && group.replication().copy(node).standing().level() == CopyStanding.Level.EMPTY;
+        var withoutData = last.map(CopyReport::phase).filter(each -> each != Phase.PRIMARY && !abandoned)
+                .orElse(Phase.EMPTY);
         var phase = owns ? Phase.PRIMARY : dataId.isEmpty() ? withoutData : Phase.STANDBY;
         var current = CopyStates.report(state, group, node);
         var offer = Optional.of(offer(state, group, current)).filter(_ -> group.owner().isEmpty());
@@ -47,10 +54,13 @@ public final class ObedientCopies {
         var run = current.map(CopyReport::run).filter(each -> owns || !each.equals(term.run()))
                 .orElse("simulated after term " + term.number());
         var facts = last.map(report -> report.details().facts()).orElse(CopyFacts.NONE);
+        // So would a demotion without a final position.
+        var end = current.filter(report -> asynchronous && phase == Phase.STANDBY && !report.run().equals(run))
+                .map(_ -> FinalPosition.unknown(term.number(), group.replication().copy(node).persistence()));
         var next = new CopyReport(child.owner().orElseThrow().epoch(),
                 child.resources().get(child.resources().firstKey()).attempt(),
                 run, phase, dataId,
-                offer, CopyReport.Details.NONE.with(volume).with(facts));
+                offer, new CopyReport.Details(0, 0, false, "", "", false, end, volume, facts));
         return last.equals(Optional.of(next))
                 ? Optional.empty()
                 : Optional.of(new Command.ReportCopy(group.name(), node, next, Replication.Secret.NONE));

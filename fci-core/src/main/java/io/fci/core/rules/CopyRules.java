@@ -62,7 +62,12 @@ public final class CopyRules {
     private static void report(Turn turn, Group group, Command.ReportCopy c) {
         var report = c.report();
         var before = group.replication().copy(c.node());
-        var next = group.replication().with(c.node(), MemberRules.reported(turn, group, c.node(), report));
+        if (c.replaces().orElse(before.reportedAt()) != before.reportedAt()) {
+            throw Refused.because(STALE, "the copy of " + c.group() + " on " + c.node() + " has reported since");
+        }
+        // The time identifies the report, even among several in one millisecond.
+        long at = c.replaces().isPresent() ? Math.max(turn.now(), before.reportedAt() + 1) : turn.now();
+        var next = group.replication().with(c.node(), MemberRules.reported(turn, group, c.node(), report, at));
         // A copy that is ordered to stop may be unable to exit, and a promotion waits for it.
         boolean halted = report.phase() == Phase.STOPPED
                 && CopyStates.undemoted(turn.state(), group).equals(Optional.of(c.node())) && before.report()

@@ -28,9 +28,9 @@ final class MemberRules {
     /// A kept copy without persistence has nothing left to keep once it has restarted.
     ///
     /// @param group with the node's previous report
-    static Copy reported(Turn turn, Group group, NodeName node, CopyReport report) {
+    static Copy reported(Turn turn, Group group, NodeName node, CopyReport report, long at) {
         var copy = group.replication().copy(node);
-        var next = copy.withReport(report, turn.now()).with(standing(turn.state(), group, node, report));
+        var next = copy.withReport(report, at).with(standing(turn.state(), group, node, report));
         return copy.isKept() && !copy.isPersistent() && CopyStates.keepsLastWrites(turn.state(), group)
                 && hasRestarted(group, copy.report().orElseThrow(), report) ? next.as(Copy.Membership.NONE, "") : next;
     }
@@ -57,10 +57,18 @@ final class MemberRules {
         return standing;
     }
 
-    /// A demotion also begins a new run, but keeps the data.
+    /// A new daemon may start the copy again under the same attempt, so a new run counts too.
     private static boolean hasRestarted(Group group, CopyReport last, CopyReport next) {
         return last.epoch() != next.epoch() || last.attempt() != next.attempt()
-                || (!last.run().equals(next.run()) && !last.run().equals(group.replication().term().run()));
+                || (!last.run().equals(next.run()) && !isDemotion(group, last, next));
+    }
+
+    /// A demotion also begins a new run, but keeps the data. Its final position shows that, or its unchanged offer if
+    /// it was chosen and never promoted.
+    private static boolean isDemotion(Group group, CopyReport last, CopyReport next) {
+        return last.run().equals(group.replication().term().run())
+                && (next.details().end().isPresent()
+                        || (next.offer().isPresent() && next.offer().equals(last.offer())));
     }
 
     static void set(Turn turn, Group group, Command.SetMember c) {
@@ -139,9 +147,21 @@ final class MemberRules {
         var next = map(replication, standing -> standing.isMember()
                 ? standing.at(standing.isIntact() ? CopyStanding.Level.REJOINING : CopyStanding.Level.BEHIND)
                 : standing);
+        for (var node : next.copies().keySet()) {
+            if (!next.copy(node).isKept()) {
+                next = next.with(node,
+                        amend(next.copy(node), node.equals(primary) ? CopyReport::promoted : CopyReport::following));
+            }
+        }
         var copy = next.copy(primary);
         return next.with(primary,
                 copy.with(new CopyStanding(CopyStanding.Level.INTACT, next.term().number(), copy.dataId())));
+    }
+
+    /// The copy may get writes from now on, even if its next report never arrives. The new time also voids a report
+    /// that is on its way.
+    private static Copy amend(Copy copy, UnaryOperator<CopyReport> change) {
+        return copy.report().map(report -> copy.withReport(change.apply(report), copy.reportedAt() + 1)).orElse(copy);
     }
 
     /// No primary judges the copies of a synchronous group, which may become asynchronous again.

@@ -33,7 +33,7 @@ public record CopyReport(long epoch, int attempt, String run, Phase phase, Strin
     /// @param commitsWait a primary's commits have waited for longer than the standby timeout
     /// @param configuration a digest of the user's configuration files; may be empty
     /// @param note for operators
-    /// @param catchingUp a standby does not stream from the primary
+    /// @param catchingUp a standby does not stream from the primary, or an empty copy is about to clone it
     /// @param end of the last term in which this process was an asynchronous primary; unknown until its demotion
     public record Details(int port, long backlogBytes, boolean commitsWait, String configuration, String note,
             boolean catchingUp, Optional<FinalPosition> end, Volume volume, CopyFacts facts) {
@@ -62,5 +62,22 @@ public record CopyReport(long epoch, int attempt, String run, Phase phase, Strin
         public boolean isImpaired() {
             return volume == Volume.STALLED || cannotStore();
         }
+    }
+
+    /// The report of a copy whose promotion has reached the log first.
+    public CopyReport promoted() {
+        return phase == Phase.STANDBY
+                ? new CopyReport(epoch, attempt, run, Phase.PRIMARY, dataId, Optional.empty(), details)
+                : this;
+    }
+
+    /// The report of an asynchronous copy that has a primary to follow. It may receive writes at any time, so it claims
+    /// neither a position nor that it stays empty.
+    public CopyReport following() {
+        return offer.isEmpty() && phase != Phase.EMPTY
+                ? this
+                : new CopyReport(epoch, attempt, run, phase, dataId, Optional.empty(),
+                        new Details(details.port, details.backlogBytes, details.commitsWait, details.configuration,
+                                details.note, true, details.end, details.volume, details.facts));
     }
 }

@@ -35,8 +35,10 @@ public final class CopyStates {
         var copy = group.replication().copy(node);
         boolean unconfirmed = keepsLastWrites(state, group) && !copy.standing().isIntact() && !copy.isKept()
                 && group.owner().filter(owner -> !owner.node().equals(node)).isPresent();
-        return report(state, group, node).filter(report -> report.details().catchingUp()
-                || (unconfirmed && report.phase() == CopyReport.Phase.STANDBY)).isPresent();
+        return report(state, group, node)
+                .filter(report -> (report.details().catchingUp() && report.phase() != CopyReport.Phase.EMPTY)
+                        || (unconfirmed && report.phase() == CopyReport.Phase.STANDBY))
+                .isPresent();
     }
 
     public static Optional<CopyReport.Offer> offer(State state, Group group, NodeName node) {

@@ -9,12 +9,13 @@ import io.fci.core.state.Copy;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.CopyStanding;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Replication;
-import io.fci.core.state.CopyStanding;
 import io.fci.proto.journal.CopiesProto;
 import io.fci.proto.journal.StateProto;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -92,8 +93,10 @@ final class ReplicationCodec {
         var out = CopiesProto.ChangeCopies.newBuilder().setGroup(command.group().value())
                 .setNode(command.node().value());
         switch (command) {
-            case Command.ReportCopy c ->
-                out.getReportBuilder().setReport(encode(c.report())).setSecret(c.secret().value());
+            case Command.ReportCopy c -> {
+                var report = out.getReportBuilder().setReport(encode(c.report())).setSecret(c.secret().value());
+                c.replaces().ifPresent(report::setReplaces);
+            }
             case Command.SetCopies c -> {
                 var set = out.getSetBuilder().setVersion(c.version()).setFork(encode(c.fork()))
                         .setReconfirm(c.reconfirm());
@@ -118,7 +121,8 @@ final class ReplicationCodec {
                 return new Command.ReportCopy(group, node,
                         place.required("report", report.hasReport(), report.getReport(),
                                 ReplicationCodec::decode),
-                        new Replication.Secret(report.getSecret()));
+                        new Replication.Secret(report.getSecret()),
+                        report.hasReplaces() ? OptionalLong.of(report.getReplaces()) : OptionalLong.empty());
             });
             case SET -> at.required("set", true, in.getSet(), (set, place) -> {
                 place.known(set);
