@@ -18,9 +18,9 @@ import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// What holds between a state and what one command made of it: counters only grow, what is over stays over.
 final class Successions {
@@ -113,12 +113,17 @@ final class Successions {
         var group = after.group(name).orElseThrow();
         var own = group.replication().copy(owner.node()).report();
         var rivals = group.replication().copies().keySet().stream()
-                .filter(node -> after.node(node).filter(each -> each.pauseState().paused().isEmpty()).isPresent()
+                .filter(node -> after.node(node)
+                        .filter(each -> each.pauseState().paused().isEmpty() && each.reports()).isPresent()
                         && !group.replication().copy(node).isKept())
-                .flatMap(node -> CopyStates.offer(after, group, node).stream()).map(CopyReport.Offer::position)
-                .max(Comparator.naturalOrder());
-        if (CopyStates.keepsLastWrites(after, group) && rivals.flatMap(best -> own.flatMap(CopyReport::offer)
-                .filter(offer -> offer.position().compareTo(best) > 0)).isPresent()) {
+                .toList();
+        Predicate<CopyReport.Offer> less = other -> own.flatMap(CopyReport::offer)
+                .filter(offer -> offer.position().compareTo(other.position()) > 0).isPresent();
+        // An update may restart a rival in the entry of the assignment, so its offer need not be current any more.
+        if (CopyStates.keepsLastWrites(after, group)
+                && rivals.stream().flatMap(node -> group.replication().copy(node).report().stream())
+                        .flatMap(report -> report.offer().stream()).anyMatch(less)
+                && rivals.stream().flatMap(node -> CopyStates.offer(after, group, node).stream()).allMatch(less)) {
             return true;
         }
         return before.group(name).filter(was -> was.replication().copy(owner.node()).isInSync())

@@ -75,10 +75,15 @@ public final class MemberOffers {
         return CopyStates.offer(state, group, node).map(CopyReport.Offer::position);
     }
 
+    /// A rebuild may have finished since the copy last reported that it has no data.
     private boolean mayHaveData(NodeName node) {
         return ChildGroups.on(state, group, node).isPresent() && !copy(node).isKept()
-                && copy(node).standing().level() != CopyStanding.Level.EMPTY
-                && copy(node).report().filter(report -> report.phase() != CopyReport.Phase.EMPTY).isPresent();
+                && copy(node).report().filter(report -> switch (report.phase()) {
+                    case EMPTY -> report.details().catchingUp() && runs(node);
+                    case CLONING, REWINDING -> true;
+                    case STARTING, STOPPED -> copy(node).standing().level() != CopyStanding.Level.EMPTY || runs(node);
+                    case STANDBY, PRIMARY -> copy(node).standing().level() != CopyStanding.Level.EMPTY;
+                }).isPresent();
     }
 
     private boolean isPersistentMember(NodeName node) {
@@ -115,16 +120,39 @@ public final class MemberOffers {
                 && end.map(FinalPosition::isKnown).orElse(copy(node).standing().isIntact());
     }
 
+    /// Whether it has as much as a qualifying copy, which may itself be unable to take over.
+    private boolean hasEnough(NodeName node) {
+        return offer(node).isPresent() && copies.stream().anyMatch(other -> qualifies(other) && !hasMore(other, node));
+    }
+
+    private boolean shutsDown(NodeName node) {
+        return Shutdown.isMarked(state, state.nodes().get(node));
+    }
+
+    /// An offer can arrive just before the log learns that its node reports again.
+    private boolean isAvailable(NodeName node) {
+        return state.nodes().get(node).reports() && !shutsDown(node);
+    }
+
+    /// Whether it has offered more than every available copy. Such an offer must not end the wait for it.
+    private boolean isOutOfReach(NodeName node) {
+        return !isAvailable(node) && offer(node).isPresent()
+                && copies.stream().filter(this::isAvailable).allMatch(other -> hasMore(node, other));
+    }
+
     private boolean anyQualifies() {
-        return copies.stream().anyMatch(this::qualifies);
+        return copies.stream().anyMatch(node -> isAvailable(node) && hasEnough(node));
+    }
+
+    private boolean isAwaited(NodeName node) {
+        return offer(node).isEmpty()
+                ? runs(node) || isPersistentMember(node)
+                : isOutOfReach(node) && !losesItsData(node) && (!shutsDown(node) || isPersistentMember(node));
     }
 
     /// The copies without whose offers no copy is promoted, however long that takes.
     private List<NodeName> awaited() {
-        return anyQualifies()
-                ? List.of()
-                : copies.stream().filter(node -> offer(node).isEmpty() && (runs(node) || isPersistentMember(node)))
-                        .toList();
+        return anyQualifies() ? List.of() : copies.stream().filter(this::isAwaited).toList();
     }
 
     /// The [#awaited] copies that an operator has to bring back. Empty while another copy may still qualify.
@@ -135,11 +163,12 @@ public final class MemberOffers {
                 : awaited.stream().filter(node -> !runs(node)).toList();
     }
 
-    /// The running standbys that have not offered, and may have more than any copy that has.
+    /// The running standbys that have not offered or do not report, and may have more than the other copies.
     List<NodeName> silent() {
-        return copies.stream().anyMatch(this::hasFinalPosition)
+        return copies.stream().anyMatch(node -> isAvailable(node) && hasFinalPosition(node))
                 ? List.of()
-                : copies.stream().filter(node -> isStandby(node) && offer(node).isEmpty()).toList();
+                : copies.stream().filter(node -> isStandby(node)
+                        && (offer(node).isEmpty() || (isOutOfReach(node) && !shutsDown(node)))).toList();
     }
 
     /// The cluster time of the first qualifying offer.
@@ -160,7 +189,7 @@ public final class MemberOffers {
     Optional<Finding> finding(NodeName node) {
         var absent = absent().stream().filter(other -> !other.equals(node)).toList();
         var others = absent.isEmpty() ? awaited() : absent;
-        if (others.isEmpty()) {
+        if (others.isEmpty() || isOutOfReach(node)) {
             return Optional.empty();
         }
         if (absent.isEmpty() && offer(node).isEmpty()) {
@@ -176,7 +205,8 @@ public final class MemberOffers {
 
     /// Whether a paused node has to take over, because the copies on the other nodes have offered less.
     boolean isAhead(NodeName paused) {
-        var rivals = copies.stream().filter(node -> !isPaused(node) && offer(node).isPresent()).toList();
+        var rivals = copies.stream().filter(node -> !isPaused(node) && isAvailable(node) && offer(node).isPresent())
+                .toList();
         // What a server writes as it shuts down is beyond its final position, and does not count.
         boolean stored = Switchover.requiredAfterOwnerLoss(group).isPresent();
         return copies.contains(paused) && !rivals.isEmpty()
@@ -193,7 +223,7 @@ public final class MemberOffers {
         if (hasFinalPosition(winner)) {
             return List.of();
         }
-        boolean vouched = anyQualifies();
+        boolean vouched = hasEnough(winner);
         return copies.stream().filter(node -> !node.equals(winner) && !(qualifies(winner) && copy(node).isInSync()))
                 .filter(node -> !losesItsData(node)).filter(node -> offer(node).isPresent()
                         ? hasMore(node, winner)
@@ -202,7 +232,7 @@ public final class MemberOffers {
     }
 
     private boolean losesItsData(NodeName node) {
-        return Shutdown.isMarked(state, state.nodes().get(node)) && (!copy(node).isPersistent()
+        return shutsDown(node) && (!copy(node).isPersistent()
                 || end.filter(each -> each.persistence() == FinalPosition.Persistence.NONE).isPresent());
     }
 

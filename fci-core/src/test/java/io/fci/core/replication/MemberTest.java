@@ -8,20 +8,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
+import io.fci.core.command.Proposal;
 import io.fci.core.explain.Explain;
 import io.fci.core.placement.RollingUpdate;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Drain;
 import io.fci.core.state.FinalPosition;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupSpec;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
+import io.fci.core.state.Replication;
 import io.fci.core.state.ResourceName;
+import io.fci.core.status.CopyStates;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// When an asynchronous standby counts as intact, and when a primary with a full volume moves.
@@ -55,6 +62,122 @@ class MemberTest {
         copy(B).lags = false;
         cluster.runFor(500);
         assertThat(isIntact(B)).isTrue();
+    }
+
+    @Test
+    void aLateReportDoesNotReplaceANewerOne() {
+        var reports = new ArrayList<Command>();
+        cluster.watcher = (_, entry) -> entry.proposals().stream().map(Proposal::command)
+                .filter(Command.ReportCopy.class::isInstance).forEach(reports::add);
+        create(true);
+        var before = cluster.db().replication();
+
+        assertThat(List.copyOf(reports)).map(cluster::apply).isNotEmpty().allMatch(Outcome.Refused.class::isInstance);
+        assertThat(cluster.db().replication()).isEqualTo(before);
+    }
+
+    @Test
+    void anOfferFromBeforeAPromotionDoesNotCountAfterIt() {
+        create(true);
+        var offers = new ArrayList<CopyReport.Offer>();
+        cluster.watcher = (_, _) -> CopyStates.offer(cluster.state, cluster.db(), C)
+                .filter(_ -> cluster.owner(DB).isPresent() && cluster.db().replication().isPromoted())
+                .ifPresent(offers::add);
+
+        cluster.move(B);
+        cluster.runFor(5_000);
+
+        assertThat(cluster.owner(DB)).contains(B);
+        assertThat(isIntact(C)).isTrue();
+        assertThat(offers).as("what a failover would use if no further report arrived").isEmpty();
+    }
+
+    @Test
+    void aPrimaryThatRestartsUnderTheSameAttemptIsNotIntact() {
+        cluster.hosts.values().forEach(host -> host.copy.persistence = Optional.of(FinalPosition.Persistence.AT_STOP));
+        create(true);
+        var last = cluster.db().replication().copy(A).report().orElseThrow();
+
+        cluster.apply(new Command.ReportCopy(DB, A, new CopyReport(last.epoch(), last.attempt(), "restarted",
+                CopyReport.Phase.STANDBY, last.dataId(), Optional.empty(), CopyReport.Details.NONE),
+                Replication.Secret.NONE));
+
+        assertThat(isIntact(A)).isFalse();
+    }
+
+    @Test
+    void anIntactStandbyThatShutsDownDoesNotLetAStaleOneTakeOver() {
+        create(true);
+        copy(B).lags = true;
+        copy(A).write();
+        cluster.runFor(11_000);
+        cluster.apply(Command.DrainNode.forShutdown(cluster.state, C, true));
+
+        cluster.crash(A);
+        cluster.runFor(15_000);
+        assertThat(cluster.owner(DB)).isEmpty();
+
+        cluster.boot(A);
+        cluster.runFor(5_000);
+        assertThat(cluster.owner(DB)).contains(A);
+        assertThat(cluster.hasLostAWrite()).isFalse();
+    }
+
+    @Test
+    void anEmptyCopyDoesNotBeatTheOfferOfANodeThatIsStillMarkedAsSilent() {
+        cluster.hosts.values().forEach(host -> host.copy.persistence = Optional.of(FinalPosition.Persistence.NONE));
+        create(true);
+        assertThat(cluster.commits()).isTrue();
+        var guard = cluster.state.nodes().get(C).guard().orElseThrow().guardUuid();
+        cluster.apply(new Command.ReportGuard(C, guard, Optional.of("its guard is silent")));
+
+        List.of(A, B).forEach(node -> copy(node).stop(false));
+        cluster.runFor(15_000);
+        cluster.apply(new Command.ReportGuard(C, guard, Optional.empty()));
+        cluster.runFor(1_000);
+
+        assertThat(cluster.owner(DB)).contains(C);
+        assertThat(cluster.hasLostAWrite()).isFalse();
+    }
+
+    @Test
+    void aPromotedCopyThatIsStillReportedAsAStandbyMustBeDemotedFirst() {
+        create(true);
+        cluster.watcher = (_, _) -> cluster.hosts.get(C).cutOff |= cluster.owner(DB).equals(Optional.of(C));
+        cluster.move(C);
+        cluster.runFor(1_000);
+        var owner = cluster.db().owner().orElseThrow();
+        var chosen = cluster.db().replication();
+        assertThat(CopyStates.isIn(cluster.state, cluster.db(), C, CopyReport.Phase.STANDBY)).isTrue();
+
+        cluster.apply(new Command.SetCopies(DB, C, chosen.version(), copy(C).status().position(), chosen.members(),
+                false));
+        cluster.apply(new Command.ReportResource(C, owner.incarnation(), DB, owner.epoch(), new ResourceName("main"), 1,
+                new Command.Report.Failed("its commits wait"), 1));
+        cluster.apply(new Command.Released(C, owner.incarnation(), DB, owner.epoch()));
+        cluster.runFor(15_000);
+
+        assertThat(cluster.owner(DB)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EMPTY", "CLONING"})
+    void aCloneThatMayHaveFinishedIsAwaited(CopyReport.Phase reported) {
+        cluster.hosts.values().forEach(host -> host.copy.persistence = Optional.of(FinalPosition.Persistence.NONE));
+        create(true);
+        assertThat(cluster.commits()).isTrue();
+        var last = cluster.db().replication().copy(C).report().orElseThrow();
+        cluster.hosts.get(C).cutOff = true;
+        cluster.apply(new Command.ReportCopy(DB, C, new CopyReport(last.epoch(), last.attempt(), last.run(),
+                reported, "", Optional.empty(), last.details()).following(), Replication.Secret.NONE));
+
+        List.of(A, B).forEach(node -> copy(node).stop(false));
+        cluster.runFor(15_000);
+        cluster.hosts.get(C).cutOff = false;
+        cluster.runFor(1_000);
+
+        assertThat(cluster.owner(DB)).contains(C);
+        assertThat(cluster.hasLostAWrite()).isFalse();
     }
 
     @Test
@@ -99,17 +222,38 @@ class MemberTest {
 
     @Test
     void aFormerPrimaryIsKeptIfAStaleStandbyReplacesIt() {
+        cluster.create(DB, keptApart(ToyCluster.database(List.of(), OptionalInt.empty(), true, 0), List.of()));
+        cluster.awaitComplete();
+        copy(A).write();
+        List.of(B, C).forEach(node -> copy(node).lags = true);
+        cluster.runFor(11_000);
+        cluster.crash(A);
+        cluster.create(new GroupName("other"), keptApart(ToyCluster.process("/bin/other"), List.of(A)));
+        cluster.boot(A);
+        cluster.runFor(5_000);
+
+        assertThat(cluster.owner(DB)).contains(B);
+        assertThat(cluster.db().replication().copy(A).isKept()).isTrue();
+    }
+
+    private static GroupSpec keptApart(GroupSpec spec, List<NodeName> nodes) {
+        return new GroupSpec(nodes, List.of(), spec.failover(), spec.resources(), "", spec.takeover(), spec.failback(),
+                new GroupSpec.Apart(List.of("key"), false), spec.priority());
+    }
+
+    @Test
+    void staleStandbysWaitForAPrimaryThatFailsDuringItsShutdown() {
         create(true);
         List.of(B, C).forEach(node -> copy(node).lags = true);
         copy(A).write();
         cluster.runFor(11_000);
-        cluster.apply(Command.DrainNode.forShutdown(cluster.state, A, true));
         var owner = cluster.db().owner().orElseThrow();
+        cluster.apply(Command.DrainNode.forShutdown(cluster.state, A, true));
         cluster.apply(new Command.ReportResource(A, owner.incarnation(), DB, owner.epoch(), new ResourceName("main"), 1,
                 new Command.Report.Failed("its commits wait"), 1));
         cluster.runFor(5_000);
-        assertThat(cluster.owner(DB)).contains(B);
-        assertThat(cluster.db().replication().copy(A).isKept()).isTrue();
+
+        assertThat(cluster.owner(DB)).isEmpty();
     }
 
     @Test
