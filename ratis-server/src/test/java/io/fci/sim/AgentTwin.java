@@ -252,10 +252,23 @@ final class AgentTwin {
                                 () -> end(UNREACHABLE));
                         case WAIT -> {
                             onEnd = this::kill;
-                            daemon.alive.after(this, ended ? 0 : allowedMillis * Timeline.MILLI, this::kill);
+                            awaitExit();
                         }
                         case KILL -> kill();
                     }
+                }
+
+                /// The timeout pauses during a suspension. That matters only to a copy that has yet to save.
+                private void awaitExit() {
+                    long mark = daemon.timers.pausedNanos();
+                    daemon.alive.after(this, ended ? 0 : allowedMillis * Timeline.MILLI, () -> {
+                        if (!ended && daemon.timers.pausedSince(mark) && Database.isCopy(program)
+                                && world.database.orElseThrow().isRedis()) {
+                            awaitExit();
+                        } else {
+                            kill();
+                        }
+                    });
                 }
 
                 private void unasked(HandsReason why) {

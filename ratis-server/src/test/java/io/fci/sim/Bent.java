@@ -3,6 +3,10 @@ package io.fci.sim;
 import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
 import io.fci.core.state.Copy;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.CopyStanding;
+import io.fci.core.state.Group;
+import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.Replication;
@@ -40,6 +44,10 @@ record Bent(Set<Rule> broken) {
             case Command.SetCopies c when broken.contains(Rule.R8_A_NEW_ID_REPLACES_THE_OLD_ONE)
                     && replacesId(state, c) ->
                 new Command.SetCopies(c.group(), c.node(), 0, c.fork(), c.members(), c.reconfirm());
+            case Command.SetMember c when broken.contains(Rule.C2_A_LAGGING_STANDBY_IS_DROPPED) && c.run().isEmpty() ->
+                new Command.SetMember(c.group(), c.node(), 0, c.run());
+            case Command.AcceptDataLoss c when broken.contains(Rule.C7_AN_OVERRIDE_ENDS_THE_WAIT) ->
+                new Command.BringOnline(c.group(), Optional.of(c.node()), c.generation());
             default -> command;
         };
     }
@@ -58,6 +66,41 @@ record Bent(Set<Rule> broken) {
                     ? state
                     : state.withGroups(state.groups().with(group.withReplication(next)));
         }).orElse(state);
+    }
+
+    /// The state that it keeps after a command. Only a changed group is altered, or the invariants would notice.
+    State result(State before, State after) {
+        return after.group(Database.GROUP)
+                .filter(group -> !broken.isEmpty() && group.versions().modRevision() > before.revision())
+                .map(group -> {
+                    var next = group.replication();
+                    for (var node : next.copies().keySet()) {
+                        next = next.with(node, copy(group, after.nodes().get(node)));
+                    }
+                    if (broken.contains(Rule.C3_A_SUCCESSOR_HAS_THE_FINAL_POSITION)) {
+                        next = next.withTerm(next.term().withEnd(Optional.empty()));
+                    }
+                    return after.withGroups(after.groups().with(group.withReplication(next)));
+                }).orElse(after);
+    }
+
+    private Copy copy(Group group, Node node) {
+        var copy = group.replication().copy(node.name());
+        var standing = copy.standing();
+        if (broken.contains(Rule.C2_A_RESTARTED_COPY_IS_NOT_INTACT) && standing.level() == CopyStanding.Level.MEMBER) {
+            return copy.with(standing.at(CopyStanding.Level.INTACT));
+        }
+        if (broken.contains(Rule.C4_RUNNING_STANDBYS_ARE_AWAITED) && group.owner().isEmpty() && node.isUp() && copy
+                .report().filter(report -> report.phase() == CopyReport.Phase.STANDBY && report.offer().isEmpty())
+                .isPresent()) {
+            return copy.with(standing.at(CopyStanding.Level.EMPTY));
+        }
+        if (broken.contains(Rule.C4_A_PASSED_OVER_COPY_IS_KEPT) && group.owner().isPresent() && copy.isKept()) {
+            return copy.as(Copy.Membership.NONE, "");
+        }
+        return broken.contains(Rule.C5_PERSISTENT_MEMBERS_ARE_AWAITED) && !node.isUp()
+                ? copy.with(standing.at(CopyStanding.Level.BEHIND))
+                : copy;
     }
 
     private static Replication replication(State state) {

@@ -37,6 +37,21 @@ final class Commit {
         return upTo(other.offset()) == other;
     }
 
+    boolean isAfter(Commit other) {
+        return position.compareTo(other.position) > 0;
+    }
+
+    /// The last commit of both histories.
+    Commit sharedWith(Commit other) {
+        var own = upTo(other.offset());
+        var theirs = other.upTo(own.offset());
+        while (own != theirs) {
+            own = own.upTo(own.offset() - 1);
+            theirs = theirs.upTo(own.offset());
+        }
+        return own;
+    }
+
     @Override
     public String toString() {
         return "commit " + position.term() + "/" + offset();

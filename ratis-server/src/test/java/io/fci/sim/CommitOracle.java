@@ -21,37 +21,27 @@ import java.util.Optional;
 ///
 /// The lease and the offers hide most broken rules until several rare faults coincide. So it also rejects each step
 /// after which only they would prevent a loss, such as an in-sync copy that lacks a commit.
-final class CommitOracle {
-    private static final long MAX_COMMIT_GAP = 3 * Timeline.SECOND;
-
-    private final Database database;
+final class CommitOracle extends CopyOracle {
     /// By epoch, the group as it was assigned.
     private final Map<Long, Group> assignments = new HashMap<>();
-    private final Map<Long, CopyDisk> promotions = new HashMap<>();
-    /// The newest epoch or version of the set that each copy has been given. Both are revisions.
-    private final Map<CopyDisk, Long> newestOrders = new HashMap<>();
     /// The last commit that a client has had acknowledged, or has read.
     private Commit promised = Commit.NONE;
-    private long acknowledgedAt;
     /// A new set is the first copy alone, and the minimum applies as far as the set has reached it.
     private int requiredDisks = 1;
     /// What `fci recover` would make of a backup from the time when all copies were first in sync.
     private Optional<Replication> recovered = Optional.empty();
 
     CommitOracle(Database database) {
-        this.database = database;
+        super(database);
     }
 
-    private void count(String kind) {
-        database.world.oracle.suspension.count(kind);
-    }
-
+    @Override
     void acknowledged(CopyDisk primary, Commit commit) {
-        acknowledgedAt = database.world.time.now();
-        count("commits");
+        super.acknowledged(primary, commit);
         promise(primary, " acknowledges ", commit);
     }
 
+    @Override
     void read(CopyDisk primary, Commit commit) {
         promise(primary, " shows ", commit);
     }
@@ -71,6 +61,7 @@ final class CommitOracle {
         checkInSyncCopies();
     }
 
+    @Override
     void checkInSyncCopies() {
         for (var disk : database.disks()) {
             if (!disk.end().contains(promised)) {
@@ -84,12 +75,9 @@ final class CommitOracle {
         }
     }
 
+    @Override
     void promoted(CopyDisk disk, String run, CopyGoal.Lead lead) {
-        database.world.note(disk + " is promoted in epoch " + lead.epoch() + " at " + disk.end());
-        count("promoted copies");
-        if (promotions.put(lead.epoch(), disk) != null) {
-            throw new Violation(disk + " is the second primary of epoch " + lead.epoch());
-        }
+        super.promoted(disk, run, lead);
         var chosen = assignments.get(lead.epoch()).replication();
         // A copy may be promoted after it was deposed. It then completes no commit.
         if (chosen.term().number() == database.group().replication().term().number()
@@ -101,35 +89,16 @@ final class CommitOracle {
         }
     }
 
+    @Override
     void rebuilds(CopyDisk disk, CopyDisk source) {
-        database.world.note(disk + " is rebuilt from " + source);
-        count("rebuilt copies");
+        super.rebuilds(disk, source);
         if (disk.isInSync(database.group().replication()) && !source.end().contains(promised)) {
             throw new Violation(disk + " gives up " + promised + " for " + source + ", which lacks it");
         }
     }
 
-    /// A driver need not check its goals, and may erase its data for any host that it is told to follow.
-    void ordered(CopyDisk disk, CopyGoal goal) {
-        if (goal.task() instanceof CopyGoal.Lead lead) {
-            requireNewest(disk, lead.set().version());
-        } else if (goal.task() instanceof CopyGoal.Follow follow) {
-            requireNewest(disk, follow.epoch());
-            var source = database.diskAt(follow.host());
-            if (promotions.get(follow.epoch()) != source) {
-                throw new Violation(disk + " is to follow " + source + ", which was not promoted in that epoch");
-            }
-        }
-    }
-
-    private void requireNewest(CopyDisk disk, long revision) {
-        long newest = newestOrders.merge(disk, revision, Math::max);
-        if (revision < newest) {
-            throw new Violation(disk + " gets the set or primary of revision " + revision + " after " + newest);
-        }
-    }
-
     /// The log would refuse it, and the owner would repeat it instead of confirming a copy.
+    @Override
     void proposed(State known, Command.SetCopies change) {
         int before = known.group(Database.GROUP).orElseThrow().replication().members().size();
         if (change.members().size() < Math.min(before, database.minCopies)
@@ -138,6 +107,7 @@ final class CommitOracle {
         }
     }
 
+    @Override
     void committed(State before, SharedLog.Committed entry) {
         before.group(Database.GROUP).filter(was -> !was.equals(database.group()))
                 .ifPresent(was -> changed(was.replication(), database.group(), entry));
@@ -190,17 +160,8 @@ final class CommitOracle {
         return RecoveredState.apply(backup.after(), decision).group(Database.GROUP).orElseThrow().replication();
     }
 
-    /// Empty if commits return through the group's address, and every healthy copy is in sync.
-    ///
-    /// @param apart a node whose copy may be away
-    Optional<String> unrest(Optional<NodeName> apart) {
-        var replication = database.group().replication();
-        boolean serves = database.world.time.now() - acknowledgedAt < MAX_COMMIT_GAP && database.servers().stream()
-                .anyMatch(server -> server.isPrimary() && server.disk.host.kernel.answers(Database.ADDRESS));
-        return serves
-                ? database.disks().stream()
-                        .filter(disk -> !disk.isInSync(replication) && !apart.equals(Optional.of(disk.host.name)))
-                        .findFirst().map(disk -> disk + " is not in sync")
-                : Optional.of("no commit returns");
+    @Override
+    boolean hasCaughtUp(CopyDisk disk) {
+        return disk.isInSync(database.group().replication());
     }
 }

@@ -1,12 +1,13 @@
 package io.fci.sim;
 
+import io.fci.core.state.FinalPosition.Persistence;
 import io.fci.core.state.Node;
 import io.fci.core.state.Replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The durable data of one host's copy, which outlives its programs and a crash of the host.
+/// The data of one host's copy. Its persistence decides how much outlives a program or a crash of the host.
 final class CopyDisk {
     final Host host;
     final String address;
@@ -14,17 +15,21 @@ final class CopyDisk {
     long lagNanos;
     /// A fault: the copies reach neither this one nor it them, although the cluster's own traffic passes.
     boolean isolated;
-    private final CommitOracle oracle;
+    private final CopyOracle oracle;
+    private final Persistence persistence;
     /// The ends of the histories that it has lost.
     private final List<Commit> erased = new ArrayList<>();
     private Optional<CopyProgramTwin> program = Optional.empty();
     private String dataId = "";
     private Commit end = Commit.NONE;
+    private Commit snapshot = Commit.NONE;
+    private Commit newest = Commit.NONE;
 
-    CopyDisk(Host host, CommitOracle oracle) {
+    CopyDisk(Host host, CopyOracle oracle, Persistence persistence) {
         this.host = host;
         this.address = Node.Addresses.host(host.identity.addresses().raft());
         this.oracle = oracle;
+        this.persistence = persistence;
     }
 
     /// Empty without usable data.
@@ -36,14 +41,37 @@ final class CopyDisk {
         return end;
     }
 
+    /// The newest commit that it has ever had.
+    Commit newest() {
+        return newest;
+    }
+
+    Commit afterRestart() {
+        return switch (persistence) {
+            case ALWAYS -> end;
+            case AT_STOP -> snapshot;
+            case NONE -> Commit.NONE;
+        };
+    }
+
     void append(Commit next) {
         end = next;
+        newest = next.isAfter(newest) ? next : newest;
+    }
+
+    void save() {
+        snapshot = end;
+    }
+
+    void flushMemory() {
+        end = Commit.NONE;
     }
 
     void replace(String nextId, Commit next) {
         erased.add(end);
         dataId = nextId;
-        end = next;
+        append(next);
+        save();
         oracle.checkInSyncCopies();
     }
 
@@ -71,6 +99,7 @@ final class CopyDisk {
             throw new Violation("two programs use " + this);
         }
         program = Optional.of(next);
+        end = afterRestart();
     }
 
     @Override

@@ -42,6 +42,10 @@ final class CopyNemesis {
 
     void heal() {
         active = false;
+        healLinks();
+    }
+
+    void healLinks() {
         for (var disk : database.disks()) {
             disk.lagNanos = 0;
             disk.isolated = false;
@@ -72,14 +76,20 @@ final class CopyNemesis {
             case 6 -> hang(disk);
             case 7 -> restartDaemonBehind(disk.host);
             case 8 -> rebuildUnreported(standby());
-            case 9 -> dropAllStandbys();
+            case 9 -> {
+                if (database.asynchronous) {
+                    operator.shutDown(disk.host);
+                } else {
+                    dropAllStandbys();
+                }
+            }
             case 10 -> primary().ifPresent(this::interrupt);
             case 11 -> disk.program().ifPresent(program -> program.driver.breakStream());
             default -> operator.act();
         }
     }
 
-    private Optional<CopyDisk> primary() {
+    Optional<CopyDisk> primary() {
         return database.group().owner().map(owner -> database.disk(owner.node()));
     }
 
@@ -96,13 +106,13 @@ final class CopyNemesis {
         world.time.after(3 * Timeline.SECOND, () -> behind.lagNanos = 0);
     }
 
-    private void slowDown(CopyDisk disk) {
+    void slowDown(CopyDisk disk) {
         world.note(disk + " is slow");
         disk.lagNanos = dice.between(100 * Timeline.MILLI, 3 * Timeline.SECOND);
         within(8_000, () -> disk.lagNanos = 0);
     }
 
-    private void isolate(CopyDisk disk) {
+    void isolate(CopyDisk disk) {
         world.note(disk + " reaches no other copy");
         disk.isolated = true;
         within(dice.delay(6_000, 25_000), () -> disk.isolated = false);
@@ -117,7 +127,7 @@ final class CopyNemesis {
         });
     }
 
-    private void kill(CopyDisk disk) {
+    void kill(CopyDisk disk) {
         disk.program().filter(CopyProgramTwin::acts).ifPresent(program -> {
             world.note(disk + " exits");
             disk.host.kernel.end(program.process);
@@ -197,7 +207,8 @@ final class CopyNemesis {
     private void remember(SharedLog.Committed entry) {
         var command = entry.proposal().command();
         if (entry.outcome() instanceof Outcome.Accepted
-                && (command instanceof Command.SetCopies || command instanceof Command.ConfirmCopy)) {
+                && (command instanceof Command.SetCopies || command instanceof Command.ConfirmCopy
+                        || command instanceof Command.SetMember)) {
             accepted.add((Command.OfCopies) command);
         }
     }

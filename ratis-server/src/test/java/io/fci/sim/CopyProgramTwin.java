@@ -33,12 +33,22 @@ final class CopyProgramTwin {
         this.host = disk.host;
         this.process = process;
         this.server = new ServerTwin(database, disk, this);
-        this.driver = new DriverTwin(database, server, seen);
+        this.driver = database.asynchronous
+                ? new AsyncDriverTwin(database, server, seen)
+                : new DriverTwin(database, server, seen);
         this.loop = new DriverLoop(driver, seen, host.clock::now, this::send);
         stepAfter(database.dice.delay(200 * Timeline.MILLI, Timeline.SECOND));
     }
 
+    boolean hasRun(String run) {
+        return seen.run.equals(run);
+    }
+
     boolean acts() {
+        // A system call that outlasts a freeze or a kill answers no client. Only asynchronous groups rely on that (B3).
+        if (database.asynchronous && (!process.isAlive() || host.kernel.isFreezerSet(process.of))) {
+            return false;
+        }
         return !process.gone() && !hangs && !host.clock.stopped() && host.kernel.acts(process);
     }
 
@@ -88,15 +98,36 @@ final class CopyProgramTwin {
 
     /// It has got its stop signal.
     void terminate() {
+        // The driver takes no step while its server saves.
+        stopped |= exitsByItself();
         after(database.dice.delay(20 * Timeline.MILLI, Timeline.SECOND), () -> {
-            stopped = true;
+            database.oracle.stops(server.disk);
             driver.stop();
-            seen.enter(CopyReport.Phase.STOPPED);
-            send(seen.status());
+            exit();
         });
     }
 
+    /// Its server has stopped or crashed.
+    void exit() {
+        stopped = true;
+        server.seal();
+        seen.enter(CopyReport.Phase.STOPPED);
+        send(seen.status());
+        if (exitsByItself()) {
+            database.world.note(server.disk + " stops at " + server.disk.end());
+            after(Timeline.MILLI, () -> host.kernel.end(process));
+        }
+    }
+
+    /// Other processes exit at a random time after their stop signal, which would cut a save short.
+    boolean exitsByItself() {
+        return database.asynchronous;
+    }
+
     void exited() {
+        if (seen.phase != CopyReport.Phase.STOPPED) {
+            database.oracle.killed(server.disk);
+        }
         keeper.ifPresent(it -> it.connection(Optional.empty()));
     }
 

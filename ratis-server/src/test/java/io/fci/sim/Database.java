@@ -1,5 +1,6 @@
 package io.fci.sim;
 
+import io.fci.core.state.FinalPosition.Persistence;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
@@ -20,21 +21,33 @@ final class Database {
     final int minCopies;
     /// Decides after how many commits a standby is too far behind to join.
     final long commitBytes;
-    final CommitOracle oracle = new CommitOracle(this);
+    final boolean asynchronous;
+    final Persistence persistence;
+    final CopyOracle oracle;
     private final List<CopyDisk> disks = new ArrayList<>();
     private int ids;
 
-    Database(World world, Dice dice) {
+    Database(World world, Dice dice, boolean asynchronous) {
         this.world = world;
         this.dice = dice;
         this.layout = CopyLayout.of(dice);
-        this.minCopies = dice.pick(layout.copies() == 3 ? List.of(1, 1, 2, 2, 2, 3) : List.of(1, 1, 2));
+        this.asynchronous = asynchronous;
+        this.persistence = asynchronous ? dice.pick(List.of(Persistence.values())) : Persistence.ALWAYS;
+        this.oracle = asynchronous ? new AsyncOracle(this) : new CommitOracle(this);
+        this.minCopies = asynchronous
+                ? 1
+                : dice.pick(layout.copies() == 3 ? List.of(1, 1, 2, 2, 2, 3) : List.of(1, 1, 2));
         this.commitBytes = dice.oneIn(4) ? 100_000 : 100;
+    }
+
+    boolean isRedis() {
+        return persistence != Persistence.ALWAYS;
     }
 
     /// Gives the hosts their disks, and starts the clients.
     void install() {
-        world.hosts().stream().limit(layout.copies()).forEach(host -> disks.add(new CopyDisk(host, oracle)));
+        world.hosts().stream().limit(layout.copies())
+                .forEach(host -> disks.add(new CopyDisk(host, oracle, persistence)));
         world.log.observe(oracle::committed);
         runClients();
     }

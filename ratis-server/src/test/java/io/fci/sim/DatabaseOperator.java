@@ -11,6 +11,7 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.Takeover;
+import io.fci.core.status.GroupStates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,9 +39,9 @@ final class DatabaseOperator {
         this.dice = database.dice;
         this.operator = new Operator(world);
         int minCopies = world.keeps(Rule.R8_THE_SET_KEEPS_ITS_MINIMUM) ? database.minCopies : 1;
-        boolean byDefault = minCopies == database.layout.copies() - 1 && dice.oneIn(2);
+        boolean byDefault = database.asynchronous || (minCopies == database.layout.copies() - 1 && dice.oneIn(2));
         this.policy = new Replicated.Policy(node(), byDefault ? OptionalInt.empty() : OptionalInt.of(minCopies),
-                Replicated.Policy.STANDBY_TIMEOUT_MILLIS, false);
+                Replicated.Policy.STANDBY_TIMEOUT_MILLIS, database.asynchronous);
         this.takeover = world.outfit.takeover(dice);
         groups.put(Database.GROUP, databaseSpec());
         if (dice.oneIn(3)) {
@@ -66,6 +67,7 @@ final class DatabaseOperator {
             }
         });
         state.nodes().values().stream().filter(node -> node.pauseState().paused().isPresent())
+                .filter(node -> !world.host(node.name()).isShuttingDown())
                 .forEach(node -> commands.add(new Command.ResumeNode(node.name(), Command.ResumeNode.Back.STAY)));
         commands.forEach(this::request);
         return commands.isEmpty();
@@ -73,14 +75,56 @@ final class DatabaseOperator {
 
     void act() {
         restore();
+        if (database.asynchronous && dice.oneIn(4)) {
+            acceptLossIfBlocked();
+        }
         switch (dice.roll(12)) {
-            case 0 -> request(new Command.TakeOffline(dice.pick(List.copyOf(groups.keySet())), OptionalLong.empty()));
-            case 1, 2 -> request(new Command.DrainNode(node(), "work", Optional.empty(), dice.oneIn(4), false, 2));
+            case 0 -> takeOffline(dice.pick(List.copyOf(groups.keySet())));
+            case 1, 2 -> drain(node());
             case 3, 4 -> request(new Command.RebuildCopy(Database.GROUP, node()));
             case 5 -> update(Database.GROUP, databaseSpec());
             case 6 -> update(PROXY, processSpec().withEveryNode(true));
             default -> move(node());
         }
+    }
+
+    void takeOffline(GroupName name) {
+        request(new Command.TakeOffline(name, OptionalLong.empty()));
+    }
+
+    void drain(NodeName node) {
+        request(new Command.DrainNode(node, "work", Optional.empty(), dice.oneIn(4),
+                database.asynchronous && dice.oneIn(4), 2));
+    }
+
+    /// Only while all nodes are up: the loss of the quorum would be a fault of the remaining node.
+    void shutDown(Host host) {
+        if (world.hosts().stream().allMatch(each -> !each.isShuttingDown() && each.daemon().isPresent()
+                && world.log.newest().nodes().get(each.name).isUp())) {
+            host.reboot(() -> {});
+        }
+    }
+
+    void acceptLossIfBlocked() {
+        if (GroupStates.of(database.group()) == GroupStates.GroupState.BLOCKED) {
+            request(new Command.AcceptDataLoss(Database.GROUP, node(), OptionalLong.empty()));
+        }
+    }
+
+    /// Rebuilds them after a while, in which they could be overwritten wrongly. If all other disks are empty, only an
+    /// override can start the group.
+    void resolveKeptCopies() {
+        var group = database.group();
+        if (database.asynchronous && group.replication().isAdopted() && database.disks().stream()
+                .allMatch(disk -> disk.dataId().isEmpty() || group.replication().copy(disk.host.name).isKept())) {
+            acceptLossIfBlocked();
+        }
+        group.replication().copies().forEach((node, copy) -> {
+            if (copy.isKept() && group.owner().isPresent() && database.disk(node).program().isPresent()
+                    && dice.oneIn(10)) {
+                request(new Command.RebuildCopy(Database.GROUP, node));
+            }
+        });
     }
 
     void move(NodeName to) {
@@ -102,14 +146,21 @@ final class DatabaseOperator {
 
     /// Two results usually differ in a way that restarts the copies.
     private GroupSpec databaseSpec() {
-        var role = Operator.resource("data", List.of(),
-                new Replicated(new Replicated.Driven(program(), List.of("/usr/bin/driver")), policy));
+        var role = Operator.resource("data", List.of(), new Replicated(engine(), policy));
         var address = Operator.resource("ip", Operator.needs("data"), new ResourceKind.IpAddress(Database.ADDRESS, 24,
                 Optional.empty(), ResourceKind.Announce.DEFAULT, true));
         var nodes = database.layout == CopyLayout.TWO_OF_THREE_HOSTS
                 ? database.disks().stream().map(disk -> disk.host.name).toList()
                 : List.<NodeName>of();
         return spec(List.of(role, address), takeover).withNodes(nodes, List.of());
+    }
+
+    private Replicated.Engine engine() {
+        if (database.asynchronous && !database.isRedis()) {
+            return new Replicated.Postgresql("15/main", "", "/opt/postgresql" + dice.roll(10), "", "postgres", 0);
+        }
+        return new Replicated.Driven(program(),
+                database.isRedis() ? Replicated.Driven.REDIS : List.of("/usr/bin/driver"));
     }
 
     private GroupSpec processSpec() {

@@ -10,18 +10,18 @@ import java.util.Optional;
 
 /// The driver of a [ServerTwin]. It keeps the contract of `docs/replication.md`, and each of its actions takes time.
 /// Like the real drivers, it trusts its goals: it would apply an older set, or return to an older primary.
-final class DriverTwin implements CopyDriver {
-    private final Database database;
-    private final World world;
-    private final ServerTwin server;
-    private final CopyDisk disk;
-    private final CopyObservation seen;
+sealed class DriverTwin implements CopyDriver permits AsyncDriverTwin {
+    final Database database;
+    final World world;
+    final ServerTwin server;
+    final CopyDisk disk;
+    final CopyObservation seen;
     private Optional<Action> action = Optional.empty();
     private Optional<CopyGoal.Follow> upstream = Optional.empty();
-    private long now;
+    long now;
     private long version;
     private boolean prepared;
-    private boolean needsRebuild;
+    boolean needsRebuild;
 
     /// @param phase that the copy reports meanwhile
     private record Action(CopyReport.Phase phase, long dueMillis, Runnable effect) {}
@@ -45,12 +45,16 @@ final class DriverTwin implements CopyDriver {
 
     /// A fault, or a demotion: the server restarts while the program keeps running.
     void restartServer() {
-        stop();
+        disconnect();
         begin(CopyReport.Phase.STARTING, this::newRun);
     }
 
     @Override
     public void stop() {
+        disconnect();
+    }
+
+    private void disconnect() {
         server.seal();
         upstream = Optional.empty();
         action = Optional.empty();
@@ -60,7 +64,7 @@ final class DriverTwin implements CopyDriver {
     public long step(CopyGoal goal, long nowMillis) {
         now = nowMillis;
         if (upstream.filter(primary -> !primary.equals(goal.task())).isPresent()) {
-            stop();
+            disconnect();
         }
         action.filter(each -> now >= each.dueMillis()).ifPresent(due -> {
             action = Optional.empty();
@@ -78,11 +82,15 @@ final class DriverTwin implements CopyDriver {
         return action.map(each -> Math.clamp(each.dueMillis() - now, URGENT_MILLIS, IDLE_MILLIS)).orElse(IDLE_MILLIS);
     }
 
-    private void begin(CopyReport.Phase phase, Runnable effect) {
-        action = Optional.of(new Action(phase, now + database.dice.delay(150, 1_200), effect));
+    void begin(CopyReport.Phase phase, Runnable effect) {
+        begin(phase, database.dice.delay(150, 1_200), effect);
     }
 
-    private void newRun() {
+    void begin(CopyReport.Phase phase, long millis, Runnable effect) {
+        action = Optional.of(new Action(phase, now + millis, effect));
+    }
+
+    void newRun() {
         seen.run = database.newId("run");
     }
 
@@ -95,7 +103,7 @@ final class DriverTwin implements CopyDriver {
     private void stepPrimary(CopyGoal goal) {
         var lead = lead(goal).filter(each -> server.isPrimaryOf(each.epoch()));
         if (lead.isEmpty()) {
-            begin(CopyReport.Phase.PRIMARY, this::restartServer);
+            demote(goal);
         } else if (lead.get().set().version() != version) {
             var set = lead.get().set();
             version = world.keeps(Rule.R4_THE_SET_IS_IN_FORCE_FIRST) ? version : set.version();
@@ -106,6 +114,10 @@ final class DriverTwin implements CopyDriver {
         } else if (lead.get().leaving() && !prepared) {
             begin(CopyReport.Phase.PRIMARY, () -> prepared = true);
         }
+    }
+
+    void demote(CopyGoal goal) {
+        begin(CopyReport.Phase.PRIMARY, this::restartServer);
     }
 
     private void stepStandby(CopyGoal goal) {
@@ -123,7 +135,7 @@ final class DriverTwin implements CopyDriver {
         }
     }
 
-    private void promote(CopyGoal.Lead lead) {
+    void promote(CopyGoal.Lead lead) {
         database.oracle.promoted(disk, seen.run, lead);
         version = 0;
         prepared = false;
@@ -141,7 +153,7 @@ final class DriverTwin implements CopyDriver {
                 : database.servers().stream().filter(other -> other != server && server.reaches(other)).findFirst();
     }
 
-    private void follow(ServerTwin source, CopyGoal goal) {
+    void follow(ServerTwin source, CopyGoal goal) {
         if (needsRebuild || disk.dataId().isEmpty() || disk.dataId().equals(goal.discard())) {
             rebuild(CopyReport.Phase.CLONING, source);
         } else if (!source.disk.end().contains(disk.end())) {
@@ -161,14 +173,14 @@ final class DriverTwin implements CopyDriver {
             if (server.reaches(source)) {
                 disk.replace(database.newId("data"), snapshot);
                 // PostgreSQL restarts for a rebuild, and the server of a driver program does not.
-                if (database.dice.oneIn(4)) {
+                if (database.asynchronous || database.dice.oneIn(4)) {
                     newRun();
                 }
             }
         });
     }
 
-    private void observe() {
+    void observe() {
         seen.dataId = disk.dataId();
         seen.position = disk.end().position;
         seen.enter(action.map(Action::phase).orElse(server.isPrimary()

@@ -40,6 +40,7 @@ public final class Host {
     /// The newest guard, from its first moment on.
     private Alive starting;
     private boolean up;
+    private boolean shuttingDown;
     private boolean managed;
     private boolean removed;
     private boolean freezesBeforeAdoption;
@@ -106,6 +107,10 @@ public final class Host {
 
     private Alive life() {
         return new Alive(world.time, clock, world.dice);
+    }
+
+    boolean isShuttingDown() {
+        return shuttingDown;
     }
 
     boolean isUp() {
@@ -227,6 +232,7 @@ public final class Host {
         }
         world.note(this + " crashes");
         up = false;
+        shuttingDown = false;
         launcher.die();
         guard.ifPresent(g -> g.alive.die());
         daemon.ifPresent(d -> d.alive.die());
@@ -251,6 +257,7 @@ public final class Host {
     void reboot(Runnable drained) {
         guard().filter(_ -> hasLauncher()).ifPresent(g -> {
             world.note(this + " shuts down");
+            shuttingDown = true;
             Runnable restart = () -> {
                 crash();
                 world.time.after(world.extras.between(Timeline.SECOND, 4 * Timeline.SECOND), this::boot);

@@ -58,9 +58,12 @@ final class KernelCalls implements Places, HostAddresses, Freezers {
             if (signo == KILL) {
                 host.kernel.kill(process);
             } else {
-                world.database.flatMap(database -> database.programOf(process)).ifPresent(CopyProgramTwin::terminate);
-                host.later(world.dice.between(50 * Timeline.MILLI, 4 * Timeline.SECOND),
-                        () -> host.kernel.end(process));
+                var copy = world.database.flatMap(database -> database.programOf(process));
+                copy.ifPresent(CopyProgramTwin::terminate);
+                if (copy.filter(CopyProgramTwin::exitsByItself).isEmpty()) {
+                    host.later(world.dice.between(50 * Timeline.MILLI, 4 * Timeline.SECOND),
+                            () -> host.kernel.end(process));
+                }
             }
             return true;
         }

@@ -2,6 +2,7 @@ package io.fci.sim;
 
 import io.fci.core.command.Command;
 import io.fci.core.explain.Explain;
+import io.fci.core.state.NodeName;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -23,19 +24,21 @@ final class ReplicationScenario {
     private final Database database;
     private final World world;
     private final Dice dice;
+    private final DatabaseOperator operator;
 
+    /// Founds the cluster, which the operator needs.
     ReplicationScenario(Database database) {
         this.database = database;
         this.world = database.world;
         this.dice = database.dice;
+        found();
+        database.install();
+        this.operator = new DatabaseOperator(database);
     }
 
     void play() {
-        found();
-        database.install();
-        var operator = new DatabaseOperator(database);
         new Caretaker(world);
-        restore(operator);
+        restore();
         var copyNemesis = new CopyNemesis(database, operator);
         // In the other runs, the faults also meet the adoption and the first clones.
         if (!dice.oneIn(5)) {
@@ -50,9 +53,10 @@ final class ReplicationScenario {
         nemesis.heal();
         world.mend();
         pass(MAX_PROPOSAL_DELAY);
-        restore(operator);
+        awaitShutdowns();
+        restore();
         settle();
-        if (database.minCopies < database.layout.copies()) {
+        if (database.minCopies < database.layout.copies() && (!database.asynchronous || dice.oneIn(4))) {
             loseCopies();
             settle();
         }
@@ -82,6 +86,10 @@ final class ReplicationScenario {
             new RideThrough(world).play();
             settle();
         }
+        if (database.oracle instanceof AsyncOracle oracle) {
+            new AsyncIncidents(this, database, oracle, operator, nemesis).play();
+            return;
+        }
         for (var fault : nemesis.singleFaults()) {
             fault.run();
             pass(STEADY);
@@ -89,7 +97,26 @@ final class ReplicationScenario {
         }
     }
 
-    private void restore(DatabaseOperator operator) {
+    void awaitShutdowns() {
+        while (world.hosts().stream().anyMatch(Host::isShuttingDown)) {
+            pass(POLL);
+        }
+    }
+
+    /// The group serves without the copy, if need be with `--accept-data-loss`.
+    void awaitOverride(CopyDisk absent) {
+        await("the loss of " + absent, RECOVERY, 0, () -> {
+            operator.acceptLossIfBlocked();
+            return unrest(Optional.of(absent.host.name));
+        });
+    }
+
+    private Optional<String> unrest(Optional<NodeName> apart) {
+        operator.resolveKeptCopies();
+        return database.oracle.unrest(apart);
+    }
+
+    void restore() {
         await("the operator's requests", RECOVERY, 0,
                 () -> Optional.of("the log does not have them").filter(_ -> !operator.restore()));
     }
@@ -122,7 +149,7 @@ final class ReplicationScenario {
 
     private void awaitCommitsWithout(CopyDisk disk, long bound) {
         pass(STEADY);
-        await("the loss of " + disk, bound, STEADY, () -> database.oracle.unrest(Optional.of(disk.host.name)));
+        await("the loss of " + disk, bound, STEADY, () -> unrest(Optional.of(disk.host.name)));
     }
 
     private void bringBack(CopyDisk disk) {
@@ -131,9 +158,9 @@ final class ReplicationScenario {
         world.wire.heal();
     }
 
-    private void settle() {
+    void settle() {
         await("everything was healed", RECOVERY, STEADY,
-                () -> database.oracle.unrest(Optional.empty()).or(() -> world.oracle.unrest(Optional.empty())));
+                () -> unrest(Optional.empty()).or(() -> world.oracle.unrest(Optional.empty())));
     }
 
     /// Waits until there has been no problem for `steady` nanoseconds.
@@ -152,14 +179,15 @@ final class ReplicationScenario {
 
     private String details() {
         var state = world.log.newest();
-        var text = new StringBuilder("\n  " + database.layout + ", min_copies " + database.minCopies);
+        var text = new StringBuilder("\n  " + database.layout + ", min_copies " + database.minCopies
+                + ", persistence " + database.persistence);
         state.groups().values()
                 .forEach(group -> text.append("\n  ").append(Explain.of(state, group, state.clusterTime()).headline()));
         database.disks().forEach(disk -> text.append("\n  " + disk + ": " + disk.program()));
         return text.toString();
     }
 
-    private void pass(long nanos) {
+    void pass(long nanos) {
         Run.pass(world, world.time.now() + nanos);
     }
 }

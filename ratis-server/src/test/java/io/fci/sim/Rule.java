@@ -1,5 +1,6 @@
 package io.fci.sim;
 
+import io.fci.core.state.FinalPosition.Persistence;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -186,17 +187,39 @@ public enum Rule {
     /// A rebuilt copy can rejoin a set that cannot shrink. Without it commits wait for ever.
     R8_A_NEW_ID_REPLACES_THE_OLD_ONE,
     /// A copy is rewound or cloned only from the primary that it follows.
-    R9_ONLY_THE_PRIMARY_IS_A_SOURCE;
+    R9_ONLY_THE_PRIMARY_IS_A_SOURCE,
+    /// A restarted copy offers what it has loaded, not what it once had.
+    C1_A_POSITION_DESCRIBES_THE_LOADED_DATA,
+    /// A member that restarts without a durable log is no longer intact.
+    C2_A_RESTARTED_COPY_IS_NOT_INTACT,
+    /// A standby that is 10 s behind is no member.
+    C2_A_LAGGING_STANDBY_IS_DROPPED,
+    /// The successor in a planned change has reached the final position.
+    C3_A_SUCCESSOR_HAS_THE_FINAL_POSITION,
+    /// A demotion stops the writes before it reads that position.
+    C3_THE_FINAL_POSITION_IS_READ_LAST,
+    /// The copy with the most data is promoted.
+    C4_THE_HIGHEST_OFFER_WINS,
+    /// A running standby has 10 s for its offer.
+    C4_RUNNING_STANDBYS_ARE_AWAITED,
+    /// A copy that may have more than the winner is not overwritten.
+    C4_A_PASSED_OVER_COPY_IS_KEPT,
+    /// Without an intact copy, the group waits for the persistent members on nodes that are down.
+    C5_PERSISTENT_MEMBERS_ARE_AWAITED,
+    /// A server with snapshots saves its data when it is stopped.
+    C6_A_PLANNED_STOP_SAVES,
+    /// `--accept-data-loss` starts a group whose member never returns.
+    C7_AN_OVERRIDE_ENDS_THE_WAIT;
 
-    /// Whether it is part of one of the rules R1 to R9 of `io.fci.core.replication`.
+    /// Whether it is part of one of the rules R1 to R9 of `io.fci.core.replication`, or C1 to C7.
     boolean concernsCopies() {
-        return isBetween(R1_COMMITS_WAIT_FOR_ALL_MEMBERS, R9_ONLY_THE_PRIMARY_IS_A_SOURCE);
+        return isBetween(R1_COMMITS_WAIT_FOR_ALL_MEMBERS, C7_AN_OVERRIDE_ENDS_THE_WAIT);
     }
 
     /// Whether a run in this cluster is worth trying with the rule broken.
     boolean showsIn(World world) {
         if (concernsCopies()) {
-            return world.database.isPresent();
+            return world.database.filter(this::showsIn).isPresent();
         }
         boolean membership = world.outfit == Outfit.MEMBERSHIP;
         boolean suspends = world.suspendLimitMillis > 0 && world.outfit != Outfit.WATCHED && !membership;
@@ -225,6 +248,17 @@ public enum Rule {
             case AN_OUTAGE_GRANTS_A_GRACE -> suspends && world.ridesThrough;
             case TIMERS_PAUSE_WITH_THE_LEASE -> suspends && world.ridesThrough && world.hasChecks();
             default -> suspends || !isBetween(THE_GUARD_HAS_ITS_OWN_FREEZER, TIMERS_PAUSE_WITH_THE_LEASE);
+        };
+    }
+
+    private boolean showsIn(Database database) {
+        return switch (this) {
+            case C1_A_POSITION_DESCRIBES_THE_LOADED_DATA, C2_A_RESTARTED_COPY_IS_NOT_INTACT,
+                    C3_THE_FINAL_POSITION_IS_READ_LAST, C5_PERSISTENT_MEMBERS_ARE_AWAITED, C6_A_PLANNED_STOP_SAVES,
+                    C7_AN_OVERRIDE_ENDS_THE_WAIT ->
+                database.persistence == Persistence.AT_STOP;
+            default ->
+                database.asynchronous != isBetween(R1_COMMITS_WAIT_FOR_ALL_MEMBERS, R9_ONLY_THE_PRIMARY_IS_A_SOURCE);
         };
     }
 

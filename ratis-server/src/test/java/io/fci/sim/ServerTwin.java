@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A database server with synchronous streaming replication. It knows nothing of the cluster, and obeys its driver.
+/// A database server with streaming replication. It knows nothing of the cluster, and obeys its driver.
 final class ServerTwin {
     final CopyDisk disk;
     private final Database database;
@@ -24,6 +24,7 @@ final class ServerTwin {
         /// Empty: no commit returns.
         Optional<List<String>> awaited = Optional.empty();
         Commit visible;
+        boolean writesPaused;
 
         Term(CopyGoal.Lead order, Commit fork) {
             this.order = order;
@@ -119,11 +120,18 @@ final class ServerTwin {
         return upstream.isPresent();
     }
 
+    /// A standby notices that its primary has gone only if the network tells it.
+    void dropBrokenStream() {
+        upstream = upstream.filter(stream -> stream.sending || !stream.primary.disk.host.isUp()
+                || !hasRouteTo(stream.primary)
+                || (stream.primary.isIn(stream.source) && !stream.primary.program.process.gone()));
+    }
+
     /// @param primary whose history contains this one
     void follow(ServerTwin primary) {
         var connection = new Connection(primary);
         upstream = Optional.of(connection);
-        connection.source.followers.put(disk.dataId(), connection);
+        connection.source.followers.put(database.isRedis() ? disk.address : disk.dataId(), connection);
         primary.releaseCommits();
         connection.send();
     }
@@ -157,9 +165,23 @@ final class ServerTwin {
         releaseCommits();
     }
 
+    void pauseWrites() {
+        term.orElseThrow().writesPaused = true;
+    }
+
+    boolean allFollowersAreLevel() {
+        return term.orElseThrow().followers.values().stream().allMatch(each -> each.flushed >= disk.end().offset());
+    }
+
+    boolean anyFollowerIsLevel() {
+        return term.orElseThrow().followers.values().stream().anyMatch(each -> each.flushed >= disk.end().offset());
+    }
+
     void write() {
         var current = term.orElseThrow();
-        disk.append(disk.end().next(current.order.term(), database.commitBytes));
+        if (!current.writesPaused) {
+            disk.append(disk.end().next(current.order.term(), database.commitBytes));
+        }
         current.followers.values().removeIf(Connection::isSeenClosed);
         current.followers.values().forEach(Connection::send);
         releaseCommits();

@@ -480,7 +480,8 @@ public final class SharedLog {
             var read = bent.of(before, next.proposal());
             var applied = Cluster.apply(bent.of(before), new Entry(next.clusterTime(), WALL + time.now() / 1_000_000,
                     List.of(read)));
-            var entry = new Committed(read, next.ticket(), applied.state(), applied.outcomes().getFirst());
+            var entry = new Committed(read, next.ticket(), bent.result(before, applied.state()),
+                    applied.outcomes().getFirst());
             entries.add(entry);
             observers.forEach(observer -> observer.committed(before, entry));
             if (next == upTo) {

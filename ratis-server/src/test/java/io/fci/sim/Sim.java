@@ -9,12 +9,13 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongPredicate;
 
-/// `[--seed N | --minutes M] [--membership | --requirements | --replication] [--nodes N] [--break RULE]... |
-/// --break all | --list-rules`: runs seeds until one fails or the time is over;
+/// `[--seed N | --minutes M] [--membership | --requirements | --replication | --asynchronous] [--nodes N]
+/// [--break RULE]... | --break all | --list-rules`: runs seeds until one fails or the time is over;
 /// with `--break all` once for each rule, and none may stay unseen.
 public final class Sim {
     private static final Map<String, LongPredicate> FILTERS = Map.of("--membership", World::changesMembers,
-            "--requirements", World::hasRequirements, "--replication", World::hasReplication);
+            "--requirements", World::hasRequirements, "--replication", World::hasReplication,
+            "--asynchronous", World::isAsynchronous);
 
     private Sim() {}
 
@@ -109,8 +110,8 @@ public final class Sim {
 
     private static void usage(String why) {
         System.err.println("sim: " + why
-                + "\nusage: sim [--seed N | --minutes M] [--membership | --requirements | --replication]"
-                + " [--nodes N] [--break RULE]... | --break all | --list-rules");
+                + "\nusage: sim [--seed N | --minutes M] [--membership | --requirements | --replication"
+                + " | --asynchronous] [--nodes N] [--break RULE]... | --break all | --list-rules");
         System.exit(2);
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fci.core.Beginning;
 import io.fci.core.state.Feature;
+import io.fci.core.state.FinalPosition.Persistence;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -63,12 +64,26 @@ class SimulationTest {
     void aReplicatedGroupKeepsItsCommits(CopyLayout layout) {
         // An older feature level has no such seeds.
         assumeTrue(Feature.COPIES.isIn(Beginning.STATE));
-        var run = Run.of(LongStream.iterate(0, seed -> seed + 1).filter(World::hasReplication)
+        var run = Run.of(LongStream.iterate(0, seed -> seed + 1).filter(World::isSynchronous)
                 .filter(seed -> new World(seed, Set.of()).database.orElseThrow().layout == layout).findFirst()
                 .orElseThrow());
 
         assertThat(run.violation()).as(run::told).isEmpty();
         assertThat(run.changes()).containsKeys("commits", "promoted copies", "rebuilt copies");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("thorough")
+    void anAsynchronousGroupKeepsItsPromise(Persistence persistence) {
+        assumeTrue(Feature.LOSSLESS_SWITCHOVERS.isIn(Beginning.STATE));
+        var run = Run.of(LongStream.iterate(0, seed -> seed + 1).filter(World::isAsynchronous)
+                .filter(seed -> new World(seed, Set.of()).database.orElseThrow().persistence == persistence)
+                .findFirst().orElseThrow());
+
+        assertThat(run.violation()).as(run::told).isEmpty();
+        assertThat(run.changes()).containsKeys("commits", "promoted copies", "rebuilt copies");
+        assertThat(Run.of(run.seed())).isEqualTo(run);
     }
 
     @Test

@@ -32,6 +32,8 @@ public final class World {
     private static final int REPLICATION_PERIOD = 24;
     /// One seed in six. No seed that is kept for another reason has one of these remainders.
     private static final Set<Long> REPLICATION_REMAINDERS = Set.of(3L, 7L, 13L, 15L);
+    /// One seed in twelve, chosen likewise.
+    private static final Set<Long> ASYNCHRONOUS_REMAINDERS = Set.of(9L, 10L);
     private static final int COPIES = 15_485_863;
     private static final int PORTS = 7_919;
     private static final int STEERING = 104_729;
@@ -107,7 +109,7 @@ public final class World {
         this.services = shape.isEmpty() && hasServices(seed);
         this.requirements = shape.isEmpty() && hasRequirements(seed);
         this.database = shape.isEmpty() && hasReplication(seed) && broken.stream().allMatch(Rule::concernsCopies)
-                ? Optional.of(new Database(this, new Dice(seed * 31 + COPIES)))
+                ? Optional.of(new Database(this, new Dice(seed * 31 + COPIES), isAsynchronous(seed)))
                 : Optional.empty();
         var layout = database.map(it -> it.layout);
         boolean witness = layout.equals(Optional.of(CopyLayout.TWO_HOSTS_AND_A_WITNESS));
@@ -199,6 +201,15 @@ public final class World {
     }
 
     static boolean hasReplication(long seed) {
+        return isSynchronous(seed) || isAsynchronous(seed);
+    }
+
+    static boolean isAsynchronous(long seed) {
+        return seed >= FIRST_WITH_SERVICES && ASYNCHRONOUS_REMAINDERS.contains(seed % REPLICATION_PERIOD)
+                && Feature.LOSSLESS_SWITCHOVERS.isIn(Beginning.STATE);
+    }
+
+    static boolean isSynchronous(long seed) {
         return seed >= FIRST_WITH_SERVICES && REPLICATION_REMAINDERS.contains(seed % REPLICATION_PERIOD)
                 && Feature.COPIES.isIn(Beginning.STATE);
     }

@@ -33,19 +33,35 @@
 ///
 /// One seed in twelve has flapping requirements; `--requirements` runs only those.
 ///
-/// One seed in six has a synchronously replicated group; `--replication` runs only those. It has three copies, or two
+/// One seed in four has a replicated group; `--replication` runs only those. It has three copies, or two
 /// and a third host or a witness, and any `min_copies`. Some runs add a service on every node, and groups that follow
 /// it or a standby. The real `CopyController` and `DriverLoop` run a modelled driver and server, whose process is
 /// frozen and killed like any other. Copies also lag, hang, restart and lose their disks, old changes of the set
-/// arrive again, and an operator moves, drains, updates and rebuilds. `CommitOracle` checks that:
+/// arrive again, and an operator moves, drains, updates and rebuilds. Two of three such groups are synchronous, and
+/// `CommitOracle` checks that:
 ///
 /// - a commit that a client has had acknowledged, or has read, has reached `min_copies` disks, and is on every in-sync
 ///   copy and every later primary;
 /// - only the run and the data that the log chose are promoted, once, and no copy is given an older set or primary;
 /// - commits resume while a copy stays away, if `min_copies` allows it, and all copies are in sync after the faults.
 ///
-/// The real drivers, asynchronous groups, `--accept-data-loss` and settings that were changed by hand are not
-/// simulated. The rules `r1-...` to `r9-...` break the parts of R1 to R9.
+/// The other groups are asynchronous; `--asynchronous` runs only those. `AsyncDriverTwin` models PostgreSQL, Redis with
+/// snapshots, and Redis without persistence. Nodes also shut down, and the operator may answer a block with
+/// `--accept-data-loss`. Before the random faults, `AsyncIncidents` tries planned actions under lag, and then a crash
+/// with stale, restarted or silent standbys, or a power failure. `AsyncOracle` checks that:
+///
+/// - no planned action loses a write, unless a group without persistence stops every copy, or shuts its primary down
+///   without an intact member;
+/// - a new primary has every write of a running standby that offers within 10 s and, if no member is intact, the best
+///   data of all members;
+/// - a stale copy overwrites no better one, and a former primary takes no writes unless its node was declared lost;
+/// - after the faults, the group serves, without an override unless only kept copies have data, and all copies
+///   catch up once the kept ones are rebuilt.
+///
+/// Not simulated are the real drivers, settings that were changed by hand, and `--accept-data-loss` for a synchronous
+/// group. Nor, for asynchronous groups, are driver programs, append-only files, slow or failing saves, upgrades,
+/// recoveries, and a Redis replica that reconnects by itself to a host whose role has changed. The rules `r1-...` to
+/// `r9-...` and `c1-...` to `c7-...` break the parts of R1 to R9, and of the asynchronous rules C1 to C7.
 ///
 /// `--break RULE` disables one rule, and the simulator must then find the fault that the rule prevents. It makes the
 /// revealing situation more frequent than in ordinary runs. Regression seeds are in

@@ -1,0 +1,166 @@
+package io.fci.sim;
+
+import io.fci.copy.driver.CopyObservation;
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.FinalPosition;
+import io.fci.core.state.FinalPosition.Persistence;
+import java.util.List;
+import java.util.Optional;
+
+/// The driver of an asynchronous copy: `PgDriver` if its log is durable, and otherwise `VerbDriver` with `RedisVerbs`.
+final class AsyncDriverTwin extends DriverTwin {
+    private static final long POSTGRESQL_SHUTDOWN_MILLIS = 5_000;
+    private static final long REDIS_WAIT_MILLIS = 1_000;
+    private static final long REDIS_PAUSE_MILLIS = 3_000;
+    private static final long REDIS_LEAVING_MILLIS = 10_000;
+
+    private final Persistence persistence;
+    private final boolean redis;
+    private Optional<Demotion> demotion = Optional.empty();
+
+    /// @param last the last write before it began
+    private record Demotion(long sinceMillis, boolean leavesNode, Commit last) {}
+
+    AsyncDriverTwin(Database database, ServerTwin server, CopyObservation seen) {
+        super(database, server, seen);
+        this.persistence = database.persistence;
+        this.redis = database.isRedis();
+        begin(CopyReport.Phase.STARTING, database.dice.delay(400, 6_000), () -> {});
+    }
+
+    /// Neither driver restarts a server that has crashed.
+    @Override
+    void restartServer() {
+        disk.program().orElseThrow().exit();
+    }
+
+    @Override
+    public void stop() {
+        if (demotion.isPresent() && !redis && server.isPrimary() && server.allFollowersAreLevel()) {
+            noteEnd(disk.end());
+        }
+        if (world.keeps(Rule.C6_A_PLANNED_STOP_SAVES)) {
+            disk.save();
+        }
+        super.stop();
+    }
+
+    @Override
+    public long step(CopyGoal goal, long nowMillis) {
+        if (database.dice.oneIn(100)) {
+            disk.save();
+        }
+        server.dropBrokenStream();
+        long pause = super.step(goal, nowMillis);
+        seen.catchingUp = seen.phase == CopyReport.Phase.STANDBY && goal.task() instanceof CopyGoal.Follow
+                && !server.hasUpstream();
+        if (goal.task() instanceof CopyGoal.Follow) {
+            seen.offer = Optional.empty();
+        }
+        return demotion.isPresent() ? BUSY_MILLIS : pause;
+    }
+
+    @Override
+    void promote(CopyGoal.Lead lead) {
+        super.promote(lead);
+        server.waitFor(List.of());
+        seen.end = Optional.of(FinalPosition.unknown(lead.term(), persistence));
+    }
+
+    @Override
+    void demote(CopyGoal goal) {
+        var current = demotion.orElse(new Demotion(now, goal.needed(), disk.end()));
+        demotion = Optional.of(current);
+        if (redis ? pauseRedis(current) : shutDownPostgresql(current)) {
+            world.note(disk + " is demoted at " + disk.end());
+            demotion = Optional.empty();
+            seen.saving = false;
+            server.seal();
+            newRun();
+        }
+    }
+
+    /// @return whether it is over
+    private boolean pauseRedis(Demotion current) {
+        long waited = now - current.sinceMillis();
+        seen.saving = current.leavesNode();
+        if (waited < REDIS_WAIT_MILLIS && !server.allFollowersAreLevel()) {
+            return false;
+        }
+        if (!world.keeps(Rule.C3_THE_FINAL_POSITION_IS_READ_LAST)) {
+            noteEnd(current.last());
+            return true;
+        }
+        server.pauseWrites();
+        boolean done = server.anyFollowerIsLevel() || (server.followers().isEmpty() && !current.leavesNode())
+                || waited >= REDIS_WAIT_MILLIS + (current.leavesNode() ? REDIS_LEAVING_MILLIS : REDIS_PAUSE_MILLIS);
+        if (done) {
+            noteEnd(disk.end());
+        }
+        return done;
+    }
+
+    /// A server that waits too long for a standby is killed, and its final position stays unknown.
+    private boolean shutDownPostgresql(Demotion current) {
+        server.pauseWrites();
+        if (server.allFollowersAreLevel()) {
+            noteEnd(disk.end());
+        } else if (now - current.sinceMillis() < POSTGRESQL_SHUTDOWN_MILLIS) {
+            return false;
+        }
+        begin(CopyReport.Phase.STARTING, 500 + database.dice.delay(400, 6_000), () -> {});
+        return true;
+    }
+
+    private void noteEnd(Commit last) {
+        seen.end = Optional.of(new FinalPosition(last.position, persistence));
+    }
+
+    @Override
+    void follow(ServerTwin source, CopyGoal goal) {
+        boolean continues = server.hasUpstream()
+                || (disk.end() != Commit.NONE && source.disk.end().contains(disk.end()));
+        if (!redis || disk.dataId().isEmpty() || disk.dataId().equals(goal.discard()) || (continues && !needsRebuild)) {
+            super.follow(source, goal);
+        } else {
+            synchronise(source);
+        }
+    }
+
+    /// Redis decides on a full synchronisation itself, so the copy stays a standby with the same data ID.
+    private void synchronise(ServerTwin source) {
+        database.oracle.rebuilds(disk, source.disk);
+        needsRebuild = false;
+        server.seal();
+        if (disk.end() != Commit.NONE) {
+            newRun();
+        }
+        disk.flushMemory();
+        var snapshot = source.disk.end();
+        begin(CopyReport.Phase.STANDBY, () -> {
+            if (server.reaches(source)) {
+                disk.replace(disk.dataId(), snapshot);
+            }
+        });
+    }
+
+    @Override
+    void observe() {
+        super.observe();
+        if (redis && seen.phase == CopyReport.Phase.STARTING) {
+            seen.dataId = "";
+        } else {
+            seen.persistence = Optional.of(persistence);
+        }
+        seen.primary = seen.primary.filter(_ -> demotion.isEmpty());
+        if (!world.keeps(Rule.C1_A_POSITION_DESCRIBES_THE_LOADED_DATA)) {
+            seen.offer = seen.offer.map(offer -> new CopyReport.Offer(disk.newest().position, offer.highestTerm()));
+        }
+        if (!world.keeps(Rule.C4_THE_HIGHEST_OFFER_WINS) && database.group().replication().term().end().isEmpty()) {
+            seen.offer = seen.offer.map(offer -> new CopyReport.Offer(new CopyPosition(offer.position().term(), 0),
+                    offer.highestTerm()));
+        }
+    }
+}
