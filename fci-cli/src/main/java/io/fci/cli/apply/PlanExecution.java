@@ -159,7 +159,7 @@ final class PlanExecution {
             }
         }
         awaitAllBut(MAX_RUNNING);
-        step.stopsFirst().forEach(holder -> stopAhead(remaining.get(holder.name())));
+        step.stopsFirst().forEach(holder -> stopAhead(remaining.getOrDefault(holder.name(), holder)));
         step.takesFrom().keySet().forEach(holder -> awaitRelease(holder, change.after()));
         if (settings.waits() || change.action() == Action.DELETE) {
             step.follows().forEach(this::await);
