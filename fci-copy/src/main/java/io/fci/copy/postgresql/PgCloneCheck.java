@@ -79,6 +79,8 @@ final class PgCloneCheck {
         return Optional.empty();
     }
 
+    /// The scan spans many calls, so [#next] and [#close] close the stream.
+    @SuppressWarnings("StreamResourceLeak")
     private void enter(Path directory) throws IOException {
         try {
             var stream = Files.newDirectoryStream(directory);
