@@ -62,17 +62,21 @@ class ApplyPropertiesTest {
             assertThat(fci.stored()).map(group -> ShortNames.of(group.getName()))
                     .containsExactlyElementsOf(fci.read(yaml).keySet());
             Stream.concat(changes.stream(), plan.unchanged().stream())
-                    .filter(change -> change.action() != Action.DELETE).forEach(this::hasHappened);
+                    .filter(change -> change.action() != Action.DELETE)
+                    .forEach(change -> hasHappened(change, plan));
             assertThat(fci.changesNothing(yaml, false, ExitCode.OK)).contains("0 to create, 0 to change, 0 to delete");
         }
     }
 
-    private void hasHappened(PlannedChange change) {
+    private void hasHappened(PlannedChange change, ApplyPlan plan) {
+        boolean wasStopped = plan.steps().stream().flatMap(step -> step.stopsFirst().stream())
+                .anyMatch(holder -> holder.name().equals(change.name()) && TemporaryStop.isNeeded(holder));
         var now = fci.groups.get(change.name());
         assertThat(now.getSpec()).isEqualTo(change.after().getSpec());
         assertThat(now.getLabelsMap()).isEqualTo(change.after().getLabelsMap());
+        // Groups that exchange their commands also set, change and remove the label of a temporary stop.
         assertThat(now.getMeta().getGeneration() - change.before().getMeta().getGeneration())
-                .isEqualTo(change.action() == Action.NONE ? 0 : 1);
+                .isEqualTo(change.action() == Action.NONE ? 0 : wasStopped ? 4 : 1);
         assertThat(FieldDifferences.of(change, false).isEmpty()).isNotEqualTo(change.isChange());
         var observed = effect(change.before().getStatus(), now.getStatus());
         assertThat(change.effect()).as("%s became %s", change.before(), now).isEqualTo(observed);
