@@ -18,6 +18,7 @@ import io.fci.core.state.Copy;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.CopyStanding;
 import io.fci.core.state.Drain;
 import io.fci.core.state.EpochState;
 import io.fci.core.state.Event;
@@ -74,7 +75,6 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.ResourceState;
-import io.fci.core.state.CopyStanding;
 import io.fci.core.state.State;
 import io.fci.core.state.StopReason;
 import io.fci.core.state.SuspensionState;
@@ -297,7 +297,7 @@ public final class CoreRandom {
                     some(this::text));
             case 30 -> new Command.ReportProbes(nodeName(), natural(),
                     maybe(() -> new Command.ProbeResult(groupName(), natural(), some(this::probeFinding),
-                            named(this::text, _ -> resourceName()))));
+                            named(this::text, _ -> resourceName()), named(() -> List.of(text()), _ -> resourceName()))));
             case 29 -> new Command.ReportLacks(nodeName(), natural(), groupName(), natural(), some(this::lack));
             case 27 -> new Command.ReportNetworks(nodeName(), natural(), some(this::text));
             default -> new Command.ReportResource(nodeName(), natural(), groupName(), natural(), resourceName(),
@@ -315,7 +315,7 @@ public final class CoreRandom {
                 .withRequests(some(this::nodeName), natural()).withStartHeld(flag())
                 .withHeldResources(new TreeSet<>(some(this::resourceName))).withFormerOwner(nodeName())
                 .withUncleanNode(nodeName())
-                .withFingerprint(resourceName(), text());
+                .withFingerprint(resourceName(), text()).withListeners(named(() -> List.of(text()), _ -> resourceName()));
     }
 
     private Receipt receipt() {

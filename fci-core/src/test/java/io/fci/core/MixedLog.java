@@ -236,11 +236,15 @@ public final class MixedLog {
         var findings = group.resources().keySet().stream().filter(_ -> random.nextInt(12) == 0)
                 .map(name -> new ProbeFinding(name, pick(List.of(ProbeFinding.Kind.values())), "runs it")).toList();
         var fingerprints = new TreeMap<ResourceName, String>();
+var listeners = new TreeMap<ResourceName, List<String>>();
         if (random.nextInt(4) == 0) {
             some(group.resources().keySet()).forEach(name -> fingerprints.put(name, "command" + random.nextInt(3)));
+            if (Feature.LISTENER_FINGERPRINTS.isIn(state)) {
+                fingerprints.forEach((name, command) -> listeners.put(name, List.of("port of " + command)));
+            }
         }
         return new Command.ReportProbes(node.name(), node.life().last(), Optional
-                .of(new Command.ProbeResult(group.name(), state.revision(), findings, fingerprints))
+                .of(new Command.ProbeResult(group.name(), state.revision(), findings, fingerprints, listeners))
                 .filter(_ -> random.nextInt(8) > 0));
     }
 

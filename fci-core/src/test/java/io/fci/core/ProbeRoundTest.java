@@ -15,6 +15,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.OcfAgent;
+import io.fci.core.state.Ownership;
 import io.fci.core.state.ProbeFinding;
 import io.fci.core.state.ProbeMethod;
 import io.fci.core.state.ProbeState;
@@ -28,8 +29,10 @@ import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -162,6 +165,62 @@ class ProbeRoundTest {
     }
 
     @Test
+    void theOwnersLatestListenersAreKeptWhileOfflineAndForgottenWithTheDefinition() {
+        startProcess();
+        listens(A, "old port");
+        listens(A, "new port");
+        listens(B, "from a standby");
+        apply(new Command.TakeOffline(OLD, OptionalLong.empty()));
+        release(OLD);
+        assertThat(state.groups().get(OLD).probes().listenersOf(RESOURCE)).containsExactly("new port");
+
+        apply(new Command.UpdateGroup(OLD, spec(process("/srv/other")), Sorted.empty(), OptionalLong.empty(), true,
+                false));
+        assertThat(state.groups().get(OLD).probes().listeners()).isEmpty();
+    }
+
+    @Test
+    void aNewProcessIsIdentifiedSoonAndReportedOnce() {
+        startProcess();
+        var schedule = new ProbeSchedule(A);
+        schedule.due(state, 0);
+        var round = schedule.due(state, 2_000).getFirst();
+        var listeners = new TreeMap<>(Map.of(RESOURCE, List.of("port")));
+        apply(schedule.report(state, round, List.of(), Sorted.empty(), listeners).orElseThrow());
+        assertThat(schedule.report(state, round, List.of(), Sorted.empty(), listeners)).isEmpty();
+    }
+
+    @Test
+    void aSecondCopyOnTheOwnerBlocksOtherNodesUntilItExits() {
+        startProcess();
+        report(OLD, A, ACTIVE);
+        assertThat(ProbeResults.obstacle(state, state.groups().get(OLD))).isPresent();
+        assertThat(state.groups().get(OLD).owner().orElseThrow().intent()).isInstanceOf(Ownership.Intent.Run.class);
+        report(OLD, A, List.of());
+        assertThat(ProbeResults.obstacle(state, state.groups().get(OLD))).isEmpty();
+    }
+
+    @Test
+    void level4IgnoresASecondCopyOnTheOwner() {
+        state = state.atLevel(4);
+        startProcess();
+        report(OLD, A, ACTIVE);
+        assertThat(state.groups().get(OLD).probes().findings()).isEmpty();
+    }
+
+    private void startProcess() {
+        create(OLD, process("/srv/start"));
+        report(OLD, A, List.of());
+        report(OLD, B, List.of());
+        tell(OLD, new Command.Report.Online());
+    }
+
+    private void listens(NodeName node, String listener) {
+        apply(new Command.ReportProbes(node, state.nodes().get(node).life().last(), Optional.of(new Command.ProbeResult(
+                OLD, state.revision(), List.of(), Sorted.empty(), new TreeMap<>(Map.of(RESOURCE, List.of(listener)))))));
+    }
+
+    @Test
     void aProcessWhoseCommandLineKeepsChangingIsUnrecognisableAndNoLongerReported() {
         create(OLD, process("/srv/start"));
         report(OLD, A, List.of());
@@ -243,7 +302,7 @@ class ProbeRoundTest {
 
     private void identify(NodeName node, String fingerprint) {
         apply(new Command.ReportProbes(node, state.nodes().get(node).life().last(), Optional.of(new Command.ProbeResult(
-                OLD, state.revision(), List.of(), Sorted.with(Sorted.empty(), RESOURCE, fingerprint)))));
+                OLD, state.revision(), List.of(), Sorted.with(Sorted.empty(), RESOURCE, fingerprint), Sorted.empty()))));
     }
 
     private void tell(GroupName name, Command.Report report) {
@@ -256,7 +315,7 @@ class ProbeRoundTest {
     /// Runs a round that finds the resource active.
     private Round probe(ProbeSchedule schedule, long now) {
         var round = schedule.due(state, now).getFirst();
-        schedule.report(state, round, ACTIVE, Sorted.empty()).ifPresent(this::apply);
+        schedule.report(state, round, ACTIVE, Sorted.empty(), Sorted.empty()).ifPresent(this::apply);
         schedule.finished(state, round, now);
         return round;
     }

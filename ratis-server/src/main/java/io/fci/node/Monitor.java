@@ -97,7 +97,8 @@ public final class Monitor implements AutoCloseable {
     /// Only by the loop: the stops in progress that are not retries.
     private final Set<Long> firstStops = new HashSet<>();
     private volatile Function<Command.Released, CompletableFuture<Command.Released>> releasePreparation;
-    private volatile boolean stopping;
+    private volatile RestartCheck restartCheck = (_, _) -> Optional.empty();
+private volatile boolean stopping;
     /// The incarnation under which the guard is asked what runs here; 0: none.
     private volatile long taking;
     private volatile List<Conditions.Exit> overlooked = List.of();
@@ -189,6 +190,10 @@ public final class Monitor implements AutoCloseable {
     public void beforeRelease(Function<Command.Released, CompletableFuture<Command.Released>> preparation) {
         releasePreparation = preparation;
     }
+
+    public void beforeRestart(RestartCheck check) {
+restartCheck = check;
+}
 
     /// One look in the queue is enough: the state is read after it is taken.
     private void look() {
@@ -508,6 +513,11 @@ public final class Monitor implements AutoCloseable {
         var agent = residents.begin(start, now());
         begin(start.number(), step, () -> {
             printed.starts(step.owned().group().value(), step.resource().name().value());
+            // The first attempt of an epoch has waited for the cluster's probes.
+            var obstacle = step.attempt() > 1 ? restartCheck.obstacle(Residents.claim(step), step.resource()) : Optional.<String>empty();
+            if (obstacle.isPresent()) {
+                throw new AgentFailed(obstacle.get());
+            }
             if (agent.validate(Duration.ofMillis(step.resource().policy().startTimeoutMillis()))) {
                 // What that printed is no reason why the start fails.
                 printed.starts(step.owned().group().value(), step.resource().name().value());

@@ -484,6 +484,9 @@ public sealed interface Command {
     record ReportProbes(NodeName node, long incarnation, Optional<ProbeResult> result) implements Command {
         @Override
         public Optional<Feature> needs() {
+            if (result.filter(each -> !each.listeners().isEmpty()).isPresent()) {
+                return Optional.of(Feature.LISTENER_FINGERPRINTS);
+            }
             return Optional.of(result.filter(each -> !each.fingerprints().isEmpty()).isPresent()
                     ? Feature.COMMAND_FINGERPRINTS
                     : Feature.ACTIVITY_PROBES);
@@ -492,15 +495,17 @@ public sealed interface Command {
 
     /// @param revision that the node had applied when it began to probe
     /// @param fingerprints of the owner's processes whose command line is not the configured one
+    /// @param listeners of the owner's processes that have listening sockets
     record ProbeResult(GroupName group, long revision, List<ProbeFinding> findings,
-            SortedMap<ResourceName, String> fingerprints) {
+            SortedMap<ResourceName, String> fingerprints, SortedMap<ResourceName, List<String>> listeners) {
         public ProbeResult {
             findings = List.copyOf(findings);
             fingerprints = Sorted.copyOf(fingerprints);
+ listeners = Sorted.copyOf(listeners);
         }
 
         public ProbeResult(GroupName group, long revision, List<ProbeFinding> findings) {
-            this(group, revision, findings, Sorted.empty());
+            this(group, revision, findings, Sorted.empty(), Sorted.empty());
         }
     }
 

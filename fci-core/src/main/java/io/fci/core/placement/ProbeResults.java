@@ -1,5 +1,6 @@
 package io.fci.core.placement;
 
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
@@ -11,6 +12,7 @@ import io.fci.core.state.ProbeFinding;
 import io.fci.core.state.ProbeMethod;
 import io.fci.core.state.ProbeState;
 import io.fci.core.state.Readiness;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.Reservation;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
@@ -143,6 +145,17 @@ public final class ProbeResults {
                 && group.resource(resource).phase() == ResourceState.Phase.ONLINE;
     }
 
+    /// Whether the node manages the process as it is specified, and so looks for a second copy beside its own.
+    public static boolean isWatchedOn(Group group, ResourceName resource, NodeName node) {
+        return isManagedOn(group, resource, node) && !group.former().containsKey(resource)
+                && group.spec().resource(resource).filter(spec -> ProbeMethod.of(spec) == ProbeMethod.PROCESS
+                        && ((ResourceKind.Process) spec.kind()).command().indexOf(Replicated.PROGRAM) != 0).isPresent();
+    }
+
+    public static boolean learnsListeners(Group group, ResourceName resource, NodeName node) {
+        return isWatchedOn(group, resource, node) && group.resource(resource).phase() == ResourceState.Phase.ONLINE;
+    }
+
     /// Whether a probe would probably miss a second copy of a process, although the user has not turned it off.
     public static boolean isUnrecognisable(Group group, ResourceSpec resource) {
         return resource.probe() == ProbeMethod.Setting.AUTOMATIC
@@ -151,14 +164,16 @@ public final class ProbeResults {
     }
 
     /// The findings that the state stores when a node reports `found`. Those that keep a start held are dropped last.
-    public static List<ProbeFinding> toStore(Group group, NodeName node, List<ProbeFinding> found) {
+    public static List<ProbeFinding> toStore(State state, Group group, NodeName node, List<ProbeFinding> found) {
         var order = Comparator
                 .comparing(
                         (ProbeFinding finding) -> !(finding.blocksStart() && group.probes().holds(finding.resource())))
                 .thenComparing(ProbeFinding::kind);
         return found.stream().filter(finding -> group.resources().containsKey(finding.resource()))
                 .filter(finding -> isManagedOn(group, finding.resource(),
-                        node) == (finding.kind() == ProbeFinding.Kind.UNCONTAINED))
+                        node) == (finding.kind() == ProbeFinding.Kind.UNCONTAINED)
+                        || (finding.kind() == ProbeFinding.Kind.ACTIVE && Feature.LISTENER_FINGERPRINTS.isIn(state)
+                        && isWatchedOn(group, finding.resource(), node)))
                 .map(finding -> classify(group, node, finding)).sorted(order)
                 .limit(ProbeFinding.MAX_PER_NODE).toList();
     }

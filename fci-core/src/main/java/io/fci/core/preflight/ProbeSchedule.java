@@ -34,6 +34,8 @@ public final class ProbeSchedule {
     private static final long MIN_INTERVAL_MILLIS = 10_000;
     /// A group that is down because of a finding should start soon after the operator has removed the cause.
     private static final long RECHECK_MILLIS = 1_000;
+    /// A process that has just started needs a moment to open its sockets.
+    private static final long IDENTIFY_MILLIS = 2_000;
     /// Each resource lengthens the interval, so that the CPU cost of probing does not grow with the cluster.
     private static final long MILLIS_PER_RESOURCE = 50;
     private static final long MILLIS_PER_PROGRAM = 2_000;
@@ -65,15 +67,17 @@ public final class ProbeSchedule {
     /// @param containment resources that this node runs, and whose processes the lease must cover
     /// @param leftovers resources to stop before they are probed
     /// @param identified processes that this node runs, and whose command line the cluster should know
+    /// @param watched processes that this node manages, and that must not run a second time beside its own
     public record Round(Group group, long incarnation, long revision, List<ResourceSpec> activity,
             List<ResourceSpec> containment, List<ResourceSpec> leftovers, List<Competitor> competitors,
-            List<ResourceSpec> identified) {
+            List<ResourceSpec> identified, List<ResourceSpec> watched) {
         public Round {
             activity = List.copyOf(activity);
             containment = List.copyOf(containment);
             leftovers = List.copyOf(leftovers);
             competitors = List.copyOf(competitors);
             identified = List.copyOf(identified);
+watched = List.copyOf(watched);
         }
     }
 
@@ -117,21 +121,22 @@ public final class ProbeSchedule {
                 .map(group -> new Round(group, release.incarnation(), state.revision(),
                         group.spec().resources().stream().filter(spec -> ProbeMethod.of(spec) != ProbeMethod.NONE)
                                 .toList(),
-                        List.of(), List.of(), CompetingGroups.of(state, group), List.of()));
+                        List.of(), List.of(), CompetingGroups.of(state, group), List.of(), List.of()));
     }
 
     /// The command that records a round's findings; empty if the cluster neither awaits them nor knows otherwise.
     public Optional<Command.ReportProbes> report(State state, Round round, List<ProbeFinding> findings,
-            SortedMap<ResourceName, String> fingerprints) {
+            SortedMap<ResourceName, String> fingerprints, SortedMap<ResourceName, List<String>> listeners) {
         round.leftovers().forEach(
                 spec -> stopped.computeIfAbsent(round.group().name(), _ -> new TreeSet<>()).add(spec.name()));
         return state.group(round.group().name())
                 .filter(group -> group.probes().requests().containsKey(self)
-                        || !ProbeResults.toStore(group, self, findings).equals(group.probes().findingsOf(self))
-                        || fingerprints.entrySet().stream().anyMatch(
+                        || !ProbeResults.toStore(state, group, self, findings).equals(group.probes().findingsOf(self))
+                        || !group.probes().listeners().entrySet().containsAll(listeners.entrySet())
+|| fingerprints.entrySet().stream().anyMatch(
                                 each -> !group.probes().fingerprintsOf(each.getKey()).contains(each.getValue())))
                 .map(group -> new Command.ReportProbes(self, round.incarnation(),
-                        Optional.of(new Command.ProbeResult(group.name(), round.revision(), findings, fingerprints))));
+                        Optional.of(new Command.ProbeResult(group.name(), round.revision(), findings, fingerprints, listeners))));
     }
 
     public void finished(State state, Round round, long now) {
@@ -168,7 +173,8 @@ public final class ProbeSchedule {
                             && (group.spec().mayRunOn(self) || group.probes().formerOwners().contains(self))
                             && !state.isWitness(self))
                     .ifPresent(group -> {
-                        put(new Slot(name, Math.min(due, now + interval(group)), cost(group)));
+                        long wait = hasNewProcess(group) ? IDENTIFY_MILLIS : interval(group);
+put(new Slot(name, Math.min(due, now + wait), cost(group)));
                         if (group.probes().requests().containsKey(self)) {
                             priorities.put(name, group.spec().priority());
                             requested.add(name);
@@ -176,6 +182,12 @@ public final class ProbeSchedule {
                     });
         }
         seen = state.groups();
+    }
+
+    private boolean hasNewProcess(Group group) {
+        var before = Optional.ofNullable(seen.get(group.name()));
+        return group.resources().keySet().stream().anyMatch(name -> ProbeResults.learnsListeners(group, name, self)
+                && before.filter(old -> ProbeResults.learnsListeners(old, name, self)).isEmpty());
     }
 
     private long interval(Group group) {
@@ -211,7 +223,9 @@ public final class ProbeSchedule {
                 resources.stream().filter(spec -> Feature.COMMAND_FINGERPRINTS.isIn(state)
                         && ProbeResults.learnsCommand(group, spec.name(), self))
                         // A process that keeps changing its title would cost a log entry in every round.
-                        .filter(spec -> !ProbeResults.isUnrecognisable(group, spec)).toList());
+                        .filter(spec -> !ProbeResults.isUnrecognisable(group, spec)).toList(),
+                resources.stream().filter(spec -> Feature.LISTENER_FINGERPRINTS.isIn(state)
+                        && ProbeResults.isWatchedOn(group, spec.name(), self)).toList());
     }
 
     /// The owner would find the group's own mount, such as another subvolume. Its start refuses a foreign one anyway.

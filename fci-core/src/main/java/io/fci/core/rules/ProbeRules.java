@@ -59,7 +59,7 @@ public final class ProbeRules {
             throw Refused.because(STALE, "group " + group.name() + " has changed since " + node + " probed it");
         }
         var before = group.probes().findingsOf(node);
-        var after = ProbeResults.toStore(group, node, result.findings());
+        var after = ProbeResults.toStore(turn.state(), group, node, result.findings());
         var added = after.stream().filter(finding -> !before.contains(finding)).toList();
         var probes = withFingerprints(group, node, result).withResult(node, after);
         if (!probes.holdsAny() && added.stream().anyMatch(finding -> finding.kind() == ProbeFinding.Kind.ACTIVE
@@ -94,6 +94,14 @@ public final class ProbeRules {
                 probes = probes.withFingerprint(each.getKey(), each.getValue());
             }
         }
+        for (var each : result.listeners().entrySet()) {
+            var values = each.getValue();
+            if (ProbeResults.learnsListeners(group, each.getKey(), node) && values.size() <= ProbeState.MAX_LISTENERS
+                    && values.stream().allMatch(value -> value.length() <= ProbeState.MAX_FINGERPRINT_LENGTH)) {
+                // They replace the earlier ones, because another instance may take a port that this one has left.
+                probes = probes.withListeners(Sorted.withList(probes.listeners(), each.getKey(), values));
+            }
+        }
         return probes;
     }
 
@@ -123,13 +131,13 @@ public final class ProbeRules {
         if (turn.state().group(name).filter(group -> group.versions().generation() == generation
                 && group.desired() == Group.Desired.ONLINE && group.probes().formerOwners().contains(node)
                 && group.probes().requests().getOrDefault(node, -1L) == turn.revision()).isPresent()) {
-            store(turn, node, new Command.ProbeResult(name, turn.revision(), List.of(), Sorted.empty()));
+            store(turn, node, new Command.ProbeResult(name, turn.revision(), List.of()));
         }
     }
 
     /// What remains of the results when the group goes offline. Only its mark gets a node probed that may not host it.
     static ProbeState whileOffline(Turn turn, Group group) {
-        var kept = ProbeState.NONE.withFingerprints(group.probes().fingerprints());
+        var kept = ProbeState.NONE.withFingerprints(group.probes().fingerprints()).withListeners(group.probes().listeners());
         for (var name : group.probes().formerOwners()) {
             if (turn.state().node(name).filter(node -> !node.mayHost(group.spec())).isPresent()) {
                 kept = kept.withFormerOwner(name);
@@ -155,7 +163,9 @@ public final class ProbeRules {
     static Group updated(Turn turn, Group before, Group after) {
         var fingerprints = new TreeMap<>(after.probes().fingerprints());
         fingerprints.keySet().removeIf(name -> !command(before, name).equals(command(after, name)));
-        return requestAfterUpdate(turn, before, after.withProbes(after.probes().withFingerprints(fingerprints)));
+        var listeners = new TreeMap<>(after.probes().listeners());
+        listeners.keySet().removeIf(name -> !subject(before, name).equals(subject(after, name)));
+        return requestAfterUpdate(turn, before, after.withProbes(after.probes().withFingerprints(fingerprints).withListeners(listeners)));
     }
 
     private static Optional<List<String>> command(Group group, ResourceName name) {

@@ -173,7 +173,9 @@ public enum Feature {
     /// A new group checks what its adoption would lose, and keeps its [AdoptionTerms].
     CHECKED_ADOPTIONS(5),
     /// An update that restarts the copies of replicated data has an operation.
-    ROLLOUT_OPERATIONS(5);
+    ROLLOUT_OPERATIONS(5),
+    /// Probes also know a process by its executable and sockets, and an owner reports a second copy beside its own.
+    LISTENER_FINGERPRINTS(5);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -15,14 +15,17 @@ import java.util.stream.Stream;
 /// @param uncleanNodes former owners that were lost before they ran the stop actions, until their probes pass
 /// @param formerOwners nodes that the group has left while they were up, until their probes pass
 /// @param fingerprints the latest command lines that each process had instead of its configured one, oldest first
+/// @param listeners fingerprints of the executables and sockets with which each process last listened
 public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName, List<ProbeFinding>> findings,
         boolean startHeld, SortedSet<ResourceName> heldResources, SortedSet<NodeName> uncleanNodes,
-        SortedSet<NodeName> formerOwners, SortedMap<ResourceName, List<String>> fingerprints) {
+        SortedSet<NodeName> formerOwners, SortedMap<ResourceName, List<String>> fingerprints,
+ SortedMap<ResourceName, List<String>> listeners) {
     public static final ProbeState NONE = new ProbeState(Sorted.empty(), Sorted.empty(), false, Sorted.emptySet(),
-            Sorted.emptySet(), Sorted.emptySet(), Sorted.empty());
+            Sorted.emptySet(), Sorted.emptySet(), Sorted.empty(), Sorted.empty());
     /// A process that has had as many command lines probably has a new one at each start.
     public static final int MAX_FINGERPRINTS = 4;
     public static final int MAX_FINGERPRINT_LENGTH = 80;
+ public static final int MAX_LISTENERS = 8;
 
     public ProbeState {
         requests = Sorted.copyOf(requests);
@@ -31,6 +34,7 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
         uncleanNodes = Sorted.copyOf(uncleanNodes);
         formerOwners = Sorted.copyOf(formerOwners);
         fingerprints = Sorted.copyOf(fingerprints);
+ listeners = Sorted.copyOf(listeners);
     }
 
     public List<ProbeFinding> findingsOf(NodeName node) {
@@ -51,19 +55,19 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
             next = Sorted.with(next, node, revision);
         }
         return new ProbeState(next, findings, startHeld, heldResources, uncleanNodes, formerOwners,
-                fingerprints);
+                fingerprints, listeners);
     }
 
     public ProbeState withResult(NodeName node, List<ProbeFinding> result) {
         boolean blocks = result.stream().anyMatch(ProbeFinding::blocksStart);
         return new ProbeState(Sorted.without(requests, node), Sorted.withList(findings, node, result), startHeld,
                 heldResources, blocks ? uncleanNodes : Sorted.without(uncleanNodes, node),
-                blocks ? formerOwners : Sorted.without(formerOwners, node), fingerprints);
+                blocks ? formerOwners : Sorted.without(formerOwners, node), fingerprints, listeners);
     }
 
     public ProbeState withUncleanNode(NodeName node) {
         return new ProbeState(requests, findings, startHeld, heldResources, Sorted.with(uncleanNodes, node),
-                formerOwners, fingerprints);
+                formerOwners, fingerprints, listeners);
     }
 
     public ProbeState retainFindings(Predicate<ProbeFinding> keep) {
@@ -72,27 +76,27 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
             next = Sorted.withList(next, node, findingsOf(node).stream().filter(keep).toList());
         }
         return new ProbeState(requests, next, startHeld, heldResources, uncleanNodes, formerOwners,
-                fingerprints);
+                fingerprints, listeners);
     }
 
     public ProbeState withStartHeld(boolean held) {
         return new ProbeState(requests, findings, held, Sorted.emptySet(), uncleanNodes, formerOwners,
-                fingerprints);
+                fingerprints, listeners);
     }
 
     public ProbeState withHeldResources(SortedSet<ResourceName> held) {
         return new ProbeState(requests, findings, startHeld, held, uncleanNodes, formerOwners,
-                fingerprints);
+                fingerprints, listeners);
     }
 
     public ProbeState withFormerOwner(NodeName node) {
         return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes,
-                Sorted.with(formerOwners, node), fingerprints);
+                Sorted.with(formerOwners, node), fingerprints, listeners);
     }
 
     public ProbeState withoutFormerOwner(NodeName node) {
         return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes,
-                Sorted.without(formerOwners, node), fingerprints);
+                Sorted.without(formerOwners, node), fingerprints, listeners);
     }
 
     public List<String> fingerprintsOf(ResourceName resource) {
@@ -109,6 +113,14 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
     }
 
     public ProbeState withFingerprints(SortedMap<ResourceName, List<String>> next) {
-        return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes, formerOwners, next);
+        return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes, formerOwners, next, listeners);
+    }
+
+    public List<String> listenersOf(ResourceName resource) {
+        return listeners.getOrDefault(resource, List.of());
+    }
+
+    public ProbeState withListeners(SortedMap<ResourceName, List<String>> next) {
+        return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes, formerOwners, fingerprints, next);
     }
 }

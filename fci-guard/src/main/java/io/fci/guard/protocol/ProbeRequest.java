@@ -13,11 +13,14 @@ public sealed interface ProbeRequest {
 
     /// Does the program run on this node outside FCI?
     ///
-    /// @param fingerprints answers to [IdentifyProcess]
+    /// @param fingerprints answers to [IdentifyProcess] and [IdentifyListeners]
     record FindProcess(HandsRequest.Spawn program, List<String> fingerprints) implements ProbeRequest {}
 
     /// Which fingerprint has the running resource, if its command line is not the configured one?
     record IdentifyProcess(HandsRequest.Spawn program) implements ProbeRequest {}
+
+    /// Which executables of the running resource listen on which sockets?
+    record IdentifyListeners(HandsRequest.Spawn program) implements ProbeRequest {}
 
     /// Does the running resource have a process that a lease expiry would not kill?
     record FindUncontained(String group, String resource) implements ProbeRequest {}

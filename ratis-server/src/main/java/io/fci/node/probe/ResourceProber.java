@@ -14,7 +14,6 @@ import io.fci.core.state.Readiness;
 import io.fci.core.state.Replicated;
 import io.fci.core.state.ResourceEnvironment;
 import io.fci.core.state.ResourceKind;
-import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.resource.health.HealthAnswer;
 import io.fci.resource.systemd.UnitCgroups;
@@ -37,7 +36,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +53,7 @@ final class ResourceProber {
     private final GuardProbes guard;
     private final UnitStates units;
     private final DuplicateFinder duplicates;
+private final ProcessProber processes;
 
     /// The probe could not tell whether the resource is active.
     private static final class Inconclusive extends Exception {
@@ -63,7 +62,8 @@ final class ResourceProber {
         }
     }
 
-    ResourceProber(NodeName self, GuardProbes guard, UnitStates units, DuplicateFinder duplicates) {
+    ResourceProber(NodeName self, GuardProbes guard, UnitStates units, DuplicateFinder duplicates, ProcessProber processes) {
+this.processes = processes;
         this.self = self;
         this.guard = guard;
         this.units = units;
@@ -96,26 +96,11 @@ final class ResourceProber {
             guard.findUncontained(round.group().name().value(), resource.name().value())
                     .ifPresent(message -> findings.add(ProbeFinding.of(resource.name(), Kind.UNCONTAINED, message)));
         }
-        return findings;
-    }
-
-    /// Omits the processes that run with their configured command line.
-    SortedMap<ResourceName, String> fingerprints(Round round) throws HandsRefused {
-        var fingerprints = new TreeMap<ResourceName, String>();
-        for (var resource : round.identified()) {
-            var process = (ResourceKind.Process) resource.kind();
-            try {
-                guard.identifyProcess(claim(round), resource.name().value(),
-                        program(process, process.command(), process.environment()))
-                        .ifPresent(fingerprint -> fingerprints.put(resource.name(), fingerprint));
-            } catch (HandsRefused e) {
-                if (isTemporary(e)) {
-                    throw e;
-                }
-                LOG.debug("Cannot identify a process; retrying: resource={} error={}", resource.name(), e.getMessage());
-            }
+        for (var resource : round.watched()) {
+            processes.findBesideOwn(claim(round), round.group(), resource)
+                    .ifPresent(message -> findings.add(ProbeFinding.of(resource.name(), Kind.ACTIVE, message)));
         }
-        return fingerprints;
+        return findings;
     }
 
     static boolean isTemporary(HandsRefused refusal) {
@@ -163,9 +148,7 @@ final class ResourceProber {
             case ResourceKind.Address address -> guard.findAddress(address.ip());
             case FileSystem system -> guard.findMount(system.device(), system.directory(),
                     system.format(), system.options());
-            case ResourceKind.Process process -> guard.findProcess(claim(round), resource.name().value(),
-                    program(process, process.command(), process.environment()),
-                    round.group().probes().fingerprintsOf(resource.name()));
+            case ResourceKind.Process _ -> processes.find(claim(round), round.group(), resource);
             case ResourceKind.SystemdUnit service -> unit(round, resource, service);
             case OcfAgent agent -> monitor(round, resource, agent);
             case ResourceKind.Ipv6Tunnel _,ResourceKind.NetworkName _,Replicated _ -> Optional.empty();
@@ -266,11 +249,11 @@ final class ResourceProber {
         }
     }
 
-    private static GroupClaim claim(Round round) {
+    static GroupClaim claim(Round round) {
         return new GroupClaim(round.incarnation(), round.group().name().value(), round.revision());
     }
 
-    private static MainProcess program(ResourceKind.Process process, List<String> command,
+    static MainProcess program(ResourceKind.Process process, List<String> command,
             Map<String, String> environment) {
         return new MainProcess(command, environment, process.user(), process.workingDirectory(),
                 process.readiness() instanceof Readiness.Forked(var pidFile)

@@ -42,7 +42,7 @@ public final class GuardProbes {
         return find(request).orElse("").lines().collect(Collectors.toUnmodifiableSet());
     }
 
-    /// @param fingerprints results of [#identifyProcess] on any node
+    /// @param fingerprints results of [#identifyProcess] and [#identifyListeners] on any node
     public Optional<String> findProcess(GroupClaim claim, String resource, MainProcess program,
             List<String> fingerprints) throws HandsRefused {
         return find(() -> new ProbeRequest.FindProcess(GuardLink.wire(claim, resource, program), fingerprints));
@@ -52,6 +52,12 @@ public final class GuardProbes {
     public Optional<String> identifyProcess(GroupClaim claim, String resource, MainProcess program)
             throws HandsRefused {
         return find(() -> new ProbeRequest.IdentifyProcess(GuardLink.wire(claim, resource, program)));
+    }
+
+    /// A fingerprint for each listening socket of the running resource.
+    public List<String> identifyListeners(GroupClaim claim, String resource, MainProcess program) throws HandsRefused {
+        return find(() -> new ProbeRequest.IdentifyListeners(GuardLink.wire(claim, resource, program))).orElse("")
+                .lines().toList();
     }
 
     /// Why nothing can run as the user; empty if it can.

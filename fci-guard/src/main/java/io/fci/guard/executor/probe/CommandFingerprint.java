@@ -16,11 +16,13 @@ final class CommandFingerprint {
 
     /// @param directory empty if the working directory does not identify the process
     static String of(String name, String commandLine, String directory) {
+        return HexFormat.of().formatHex(name.getBytes(StandardCharsets.ISO_8859_1)) + ":"
+                + digest((directory + "\0" + commandLine).getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    static String digest(byte[] bytes) {
         try {
-            var digest = MessageDigest.getInstance("SHA-256")
-                    .digest((directory + "\0" + commandLine).getBytes(StandardCharsets.ISO_8859_1));
-            return HexFormat.of().formatHex(name.getBytes(StandardCharsets.ISO_8859_1)) + ":"
-                    + HexFormat.of().formatHex(digest, 0, DIGEST_BYTES);
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes), 0, DIGEST_BYTES);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java runtime has SHA-256", e);
         }

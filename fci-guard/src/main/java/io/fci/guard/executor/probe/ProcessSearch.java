@@ -4,6 +4,7 @@ import io.fci.guard.executor.service.PidFile;
 import io.fci.guard.host.Processes;
 import io.fci.guard.linux.BootClock;
 import io.fci.guard.protocol.HandsRequest;
+import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/// Finds a copy of a process resource that runs on this node outside FCI, by its pid file or its command line.
+/// Finds a copy of a process resource that runs on this node outside FCI, by its pid file, command line or sockets.
 final class ProcessSearch {
     private static final Path PROC = Path.of("/proc");
     /// The probes of many groups arrive together and share one scan of `/proc`.
@@ -59,9 +59,11 @@ final class ProcessSearch {
                 return Optional.of("runs process " + pid + ", named in " + file + ", outside of the group");
             }
         }
+        // The owner searches too, and its server may have hundreds of workers.
+        var own = Set.copyOf(members(program));
         for (var command : CommandForms.of(program.argv())) {
             for (int pid : candidates(command.getFirst())) {
-                if (isSameProgram(pid, command, program) && !isManaged(pid)) {
+                if (!own.contains(pid) && isSameProgram(pid, command, program) && !isManaged(pid)) {
                     return Optional.of("runs " + command.getFirst() + " with the same arguments outside of the group"
                             + " (process " + pid + ")");
                 }
@@ -70,23 +72,53 @@ final class ProcessSearch {
         for (var fingerprint : fingerprints) {
             var name = CommandFingerprint.name(fingerprint);
             for (int pid : index().getOrDefault(name, List.of())) {
-                if (hasFingerprint(pid, name, fingerprint, program) && isSameNamespace(pid) && !isManaged(pid)) {
+                if (!own.contains(pid) && hasFingerprint(pid, name, fingerprint, program) && isSameNamespace(pid) && !isManaged(pid)) {
                     return Optional.of("runs " + name + " outside of the group, with the command line that "
                             + program.argv().getFirst() + " gives it (process " + pid + ")");
                 }
             }
         }
+        return findListener(program, fingerprints, own);
+    }
+
+    private Optional<String> findListener(HandsRequest.Spawn program, List<String> fingerprints, Set<Integer> own) throws IOException {
+        var search = new ListenerSearch();
+        if (!search.anyInUse(fingerprints)) {
+            return Optional.empty();
+        }
+        var configured = new File(program.argv().getFirst()).getCanonicalPath();
+        for (int pid : index().values().stream().flatMap(List::stream).sorted().toList()) {
+            var match = own.contains(pid) ? Optional.<String>empty() : search.match(pid, fingerprints, configured);
+            // The units of groups run in that slice.
+            if (match.isPresent() && !read(pid, "cgroup").contains("/fci.slice/") && !isManaged(pid)) {
+                return Optional.of("runs " + match.get() + " outside of the group (process " + pid + ")");
+            }
+        }
         return Optional.empty();
+    }
+
+    List<String> identifyListeners(HandsRequest.Spawn program) throws IOException {
+        return new ListenerSearch().identify(oldestFirst(members(program)));
+    }
+
+    private List<Integer> members(HandsRequest.Spawn program) throws IOException {
+        var members = new ArrayList<Integer>();
+        for (var of : managed.epochsOf(program.claim().group())) {
+            members.addAll(managed.members(of, program.resource()));
+        }
+        return members;
+    }
+
+    /// Reads each start time once, because a process may exit during the sort.
+    private static List<Integer> oldestFirst(List<Integer> pids) {
+        return pids.stream().sorted().map(pid -> Map.entry(pid, startTime(pid))).sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey).toList();
     }
 
     /// The fingerprint of the resource's oldest process, if a script has replaced itself or the program has changed its
     /// title.
     Optional<String> identify(HandsRequest.Spawn program) throws IOException {
-        var members = new ArrayList<Integer>();
-        for (var of : managed.epochsOf(program.claim().group())) {
-            members.addAll(managed.members(of, program.resource()));
-        }
-        var oldest = members.stream().min(Comparator.comparing(ProcessSearch::startTime).thenComparing(pid -> pid));
+        var oldest = oldestFirst(members(program)).stream().findFirst();
         if (oldest.isEmpty()) {
             return Optional.empty();
         }
@@ -189,7 +221,8 @@ final class ProcessSearch {
 
     private static boolean hasEnvironment(int pid, HandsRequest.Spawn program) throws IOException {
         var environment = List.of(read(pid, "environ").split("\0"));
-        return program.env().entrySet().stream()
+        // An init script needs this variable only under FCI.
+        return program.env().entrySet().stream().filter(each -> !each.getKey().equals("SYSTEMCTL_SKIP_REDIRECT"))
                 .allMatch(each -> environment.contains(bytes(each.getKey() + "=" + each.getValue())));
     }
 

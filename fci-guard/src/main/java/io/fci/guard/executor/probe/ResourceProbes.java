@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /// Answers [ProbeRequest]s. Thread-safe.
 public final class ResourceProbes {
@@ -39,6 +40,8 @@ public final class ResourceProbes {
     /// Processes that hang on dead storage cannot be killed, and a repeated probe must not pile them up.
     private static final int MAX_UNFINISHED_RUNS = 32;
     private static final int REMOVE_DELAY_MILLIS = 200;
+    /// As many as the log stores for a resource.
+    private static final int MAX_LISTENERS = 8;
     private static final int LOOPBACK_INDEX = 1;
     private static final String FOUND = "found";
 
@@ -106,6 +109,10 @@ public final class ResourceProbes {
             case ProbeRequest.IdentifyProcess(var program) -> reply.accept(demo
                     ? said(Optional.empty())
                     : bounded(request, program.argv().getFirst(), () -> processes.identify(program)));
+            case ProbeRequest.IdentifyListeners(var program) -> reply.accept(demo
+                    ? said(Optional.empty())
+                    : bounded(request, program.argv().getFirst(), () -> Optional.of(
+                    processes.identifyListeners(program).stream().limit(MAX_LISTENERS).collect(Collectors.joining("\n")))));
             case ProbeRequest.FindUncontained(var group, var resource) ->
                 reply.accept(said(machine.processes().uncontained(group, resource)));
             case ProbeRequest.FindLinkFault(var name) -> reply.accept(said(linkFault(name)));

@@ -1,0 +1,171 @@
+package io.fci.guard.executor.probe;
+
+import io.fci.guard.executor.probe.ListeningSockets.Endpoint;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Recognises a server by its executable and one of its listening sockets, whatever its command line is.
+///
+/// The Raft log stores each listener as `PROTOCOL:NAMESPACE:ENDPOINT:EXECUTABLE`. The last three are digests, so that
+/// the length is fixed.
+final class ListenerSearch {
+    private static final Path PROC = Path.of("/proc");
+    private static final Path SELF = PROC.resolve("self");
+    private static final Path NAMED_NAMESPACES = Path.of("/run/netns");
+    private static final String NODE_NAMESPACE = digest("");
+    private static final List<String> PROTOCOLS = List.of("tcp", "udp", "unix");
+    /// A server opens its listeners before its connections, so they have low descriptors in its oldest processes.
+    private static final int MAX_DESCRIPTORS = 2_048;
+    private static final int MAX_PROCESSES = 8;
+    /// Busy hosts often extend the kernel's range over the ports of servers.
+    private static final int MIN_DYNAMIC_PORT = 32_768;
+    private static final int DIGEST_LENGTH = 16;
+    /// What the kernel adds to the path of a file that dpkg or RPM has replaced.
+    private static final Pattern REPLACED = Pattern.compile("(?:\\.dpkg-(?:new|tmp)|;[0-9a-f]{8})? \\(deleted\\)$");
+
+    /// By namespace and protocol. An instance serves one search.
+    private final Map<List<String>, Map<String, Endpoint>> tables = new HashMap<>();
+
+    private record Listener(String namespace, Endpoint endpoint, String executable) {
+        String socket() {
+            return endpoint.protocol() + ":" + namespace + ":" + digest(endpoint.toString()) + ":";
+        }
+
+        String fingerprint() {
+            return socket() + digest(executable);
+        }
+    }
+
+    /// @param members the processes of a resource, oldest first
+    /// @return their listeners, in an order that does not depend on the processes
+    List<String> identify(List<Integer> members) throws IOException {
+        var all = new ArrayList<Listener>();
+        for (int pid : members.stream().limit(MAX_PROCESSES).toList()) {
+            all.addAll(listeners(pid));
+        }
+        if (all.isEmpty()) {
+            return List.of();
+        }
+        // Ports that the kernel chooses come and go, and each change would cost a log entry.
+        var range = Files.readAllLines(PROC.resolve("sys/net/ipv4/ip_local_port_range")).getFirst().split("\\s+", 2);
+        int first = Math.max(Integer.parseInt(range[0]), MIN_DYNAMIC_PORT);
+        int last = Integer.parseInt(range[1]);
+        Predicate<Listener> dynamic = each -> each.endpoint().port() >= first && each.endpoint().port() <= last;
+        boolean hasFixedPort = all.stream().anyMatch(each -> each.endpoint().port() > 0 && !dynamic.test(each));
+        return all.stream().filter(each -> !hasFixedPort || !dynamic.test(each)).map(Listener::fingerprint).distinct()
+                .sorted().toList();
+    }
+
+    /// Whether any process can match, which is much cheaper than asking each.
+    boolean anyInUse(List<String> fingerprints) throws IOException {
+        for (var protocol : PROTOCOLS) {
+            var wanted = fingerprints.stream().filter(each -> each.startsWith(protocol + ":")).toList();
+            if (wanted.stream().anyMatch(each -> !each.startsWith(protocol + ":" + NODE_NAMESPACE))) {
+                return true;
+            }
+            if (!wanted.isEmpty() && table(SELF, NODE_NAMESPACE, protocol).values().stream()
+                    .map(endpoint -> new Listener(NODE_NAMESPACE, endpoint, "").socket())
+                    .anyMatch(socket -> wanted.stream().anyMatch(each -> each.startsWith(socket)))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// @param configured the real path of the resource's program, which an upgrade may have changed
+    /// @return the process's executable and the socket that matches
+    Optional<String> match(int pid, List<String> fingerprints, String configured) throws IOException {
+        var executable = executable(PROC.resolve(Integer.toString(pid)));
+        var suffix = ":" + digest(executable);
+        var wanted = fingerprints.stream().filter(each -> executable.equals(configured) || each.endsWith(suffix))
+                .toList();
+        return wanted.isEmpty()
+                ? Optional.empty()
+                : listeners(pid).stream()
+                        .filter(listener -> wanted.stream().anyMatch(each -> each.startsWith(listener.socket())))
+                        .findFirst().map(listener -> executable + " on " + listener.endpoint());
+    }
+
+    private List<Listener> listeners(int pid) throws IOException {
+        var process = PROC.resolve(Integer.toString(pid));
+        var listeners = new ArrayList<Listener>();
+        try (var descriptors = Files.list(process.resolve("fd"))) {
+            var sockets = new ArrayList<String>();
+            for (var descriptor : descriptors.limit(MAX_DESCRIPTORS).toList()) {
+                Optional.of(target(descriptor)).filter(link -> link.startsWith("socket:")).ifPresent(sockets::add);
+            }
+            var executable = executable(process);
+            var namespace = sockets.isEmpty() || executable.isEmpty() ? Optional.<String>empty() : namespace(process);
+            for (var protocol : namespace.isPresent() ? PROTOCOLS : List.<String>of()) {
+                var table = table(process, namespace.get(), protocol);
+                sockets.stream().filter(table::containsKey)
+                        .forEach(socket -> listeners.add(new Listener(namespace.get(), table.get(socket), executable)));
+            }
+        } catch (IOException | UncheckedIOException e) {
+            if (!executable(process).isEmpty()) {
+                throw new IOException("cannot read the sockets of process " + pid + ": " + e, e);
+            }
+        }
+        return listeners;
+    }
+
+    private Map<String, Endpoint> table(Path process, String namespace, String protocol) throws IOException {
+        var key = List.of(namespace, protocol);
+        if (!tables.containsKey(key)) {
+            tables.put(key, ListeningSockets.read(namespace.equals(NODE_NAMESPACE) ? SELF : process, protocol));
+        }
+        return tables.get(key);
+    }
+
+    /// Empty for a namespace without a name, such as a container's, which no other start would share.
+    private static Optional<String> namespace(Path process) throws IOException {
+        var own = process.resolve("ns/net");
+        if (Files.isSameFile(own, SELF.resolve("ns/net"))) {
+            return Optional.of(NODE_NAMESPACE);
+        }
+        try (var names = Files.isDirectory(NAMED_NAMESPACES) ? Files.list(NAMED_NAMESPACES) : Stream.<Path>empty()) {
+            for (var name : names.sorted().toList()) {
+                if (Files.exists(name) && Files.isSameFile(own, name)) {
+                    return Optional.of(digest(name.getFileName().toString()));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static String executable(Path process) throws IOException {
+        return REPLACED.matcher(target(process.resolve("exe"))).replaceFirst("");
+    }
+
+    /// Empty for a closed descriptor, a kernel thread, and a process that has exited or that the kernel hides.
+    private static String target(Path link) throws IOException {
+        try {
+            return Files.readSymbolicLink(link).toString();
+        } catch (NoSuchFileException | AccessDeniedException e) {
+            return "";
+        } catch (FileSystemException e) {
+            if (Files.exists(link.getParent())) {
+                throw e;
+            }
+            return "";
+        }
+    }
+
+    private static String digest(String text) {
+        return CommandFingerprint.digest(text.getBytes(StandardCharsets.UTF_8)).substring(0, DIGEST_LENGTH);
+    }
+}

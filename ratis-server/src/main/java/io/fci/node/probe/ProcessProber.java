@@ -1,0 +1,95 @@
+package io.fci.node.probe;
+
+import io.fci.core.placement.ProbeResults;
+import io.fci.core.preflight.ProbeSchedule.Round;
+import io.fci.core.state.Group;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourceSpec;
+import io.fci.transport.guard.GroupClaim;
+import io.fci.transport.guard.GuardProbes;
+import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.MainProcess;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Identifies the processes that this node runs, and finds copies of them outside FCI. Thread-safe.
+final class ProcessProber {
+    private static final Logger LOG = LoggerFactory.getLogger(ProcessProber.class);
+
+    private final NodeName self;
+    private final GuardProbes guard;
+
+    private interface Query<T> {
+        Optional<T> run() throws HandsRefused;
+    }
+
+    ProcessProber(NodeName self, GuardProbes guard) {
+        this.self = self;
+        this.guard = guard;
+    }
+
+    /// @return text that follows the node's name
+    Optional<String> find(GroupClaim claim, Group group, ResourceSpec resource) throws HandsRefused {
+        var name = resource.name();
+        return guard.findProcess(claim, name.value(), program(resource), Stream
+                .concat(group.probes().fingerprintsOf(name).stream(), group.probes().listenersOf(name).stream())
+                .toList());
+    }
+
+    /// On the owner, a search that fails blocks nothing: the node has verified its own stops.
+    Optional<String> findBesideOwn(GroupClaim claim, Group group, ResourceSpec resource) throws HandsRefused {
+        // A process that has escaped from the resource is its own, and has a finding of its own.
+        return attempt(resource, () -> guard.findUncontained(claim.group(), resource.name().value()).isPresent()
+                ? Optional.empty()
+                : find(claim, group, resource));
+    }
+
+    /// Omits the processes that run with their configured command line.
+    SortedMap<ResourceName, String> fingerprints(Round round) throws HandsRefused {
+        var fingerprints = new TreeMap<ResourceName, String>();
+        var claim = ResourceProber.claim(round);
+        for (var resource : round.identified()) {
+            attempt(resource, () -> guard.identifyProcess(claim, resource.name().value(), program(resource)))
+                    .ifPresent(fingerprint -> fingerprints.put(resource.name(), fingerprint));
+        }
+        return fingerprints;
+    }
+
+    /// Omits the processes without listeners, which may be about to exit.
+    SortedMap<ResourceName, List<String>> listeners(Round round) throws HandsRefused {
+        var listeners = new TreeMap<ResourceName, List<String>>();
+        var claim = ResourceProber.claim(round);
+        for (var resource : round.watched()) {
+            var name = resource.name();
+            if (ProbeResults.learnsListeners(round.group(), name, self)) {
+                attempt(resource, () -> Optional.of(guard.identifyListeners(claim, name.value(), program(resource))))
+                        .filter(found -> !found.isEmpty()).ifPresent(found -> listeners.put(name, found));
+            }
+        }
+        return listeners;
+    }
+
+    private static <T> Optional<T> attempt(ResourceSpec resource, Query<T> query) throws HandsRefused {
+        try {
+            return query.run();
+        } catch (HandsRefused e) {
+            if (ResourceProber.isTemporary(e)) {
+                throw e;
+            }
+            LOG.info("Cannot inspect a process; retrying: resource={} error={}", resource.name(), e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private static MainProcess program(ResourceSpec resource) {
+        var process = (ResourceKind.Process) resource.kind();
+        return ResourceProber.program(process, process.command(), process.environment());
+    }
+}
