@@ -55,6 +55,7 @@ nav:
       - Ansible: guide-ansible.md
       - A watchdog: guide-watchdog.md
       - Upgrading a service: guide-package-upgrade.md
+      - Patching and rebooting: guide-patching.md
   - Java:
       - Dependencies: java-dependencies.md
       - Client: java-client.md

@@ -28,6 +28,7 @@ import io.fci.cli.command.NodeCommand;
 import io.fci.cli.command.NotifyCommand;
 import io.fci.cli.command.OfflineCommand;
 import io.fci.cli.command.OnlineCommand;
+import io.fci.cli.command.RebootCommand;
 import io.fci.cli.command.RebuildCommand;
 import io.fci.cli.command.RecoverCommand;
 import io.fci.cli.command.RenameCommand;
@@ -78,7 +79,8 @@ enum CommandGroup {
             case SETUP -> List.of(InitCommand.class, TokenCommand.class, JoinCommand.class, MigrateCommand.class,
                     SettingsCommand.class, NotifyCommand.class, ImportCommand.class);
             case ACCESS -> List.of(UserCommand.class, RolesCommand.class);
-            case NODES -> List.of(DrainCommand.class, ResumeCommand.class, NodeCommand.class, ValidateCommand.class,
+            case NODES -> List.of(DrainCommand.class, ResumeCommand.class, RebootCommand.class, NodeCommand.class,
+                    ValidateCommand.class,
                     BackupCommand.class,
                     RecoverCommand.class, RebuildCommand.class);
             case OTHER -> List.of(ReportCommand.class, HostsCommand.class, SchemaCommand.class, HelpCommand.class,

@@ -4,6 +4,7 @@ import io.fci.v1.CancelVoterChangeRequest;
 import io.fci.v1.ConfirmNodeDownRequest;
 import io.fci.v1.DemoteNodesRequest;
 import io.fci.v1.DrainNodeRequest;
+import io.fci.v1.DrainNodeResponse;
 import io.fci.v1.FenceNodeRequest;
 import io.fci.v1.GetClusterHealthRequest;
 import io.fci.v1.GetClusterHealthResponse;
@@ -99,6 +100,15 @@ public final class AsyncNodes {
     public CompletableFuture<Optional<OperationHandle>> drain(String name,
             Consumer<DrainNodeRequest.Builder> settings) {
         return calls.async(nodes.drainAction(name, settings));
+    }
+
+    /// Asynchronous form of [Nodes#checkDrain(String, Consumer)].
+    ///
+    /// @param name its name
+    /// @param settings sets further fields of the request
+    /// @return a future of the answer
+    public CompletableFuture<DrainNodeResponse> checkDrain(String name, Consumer<DrainNodeRequest.Builder> settings) {
+        return calls.async(nodes.checkDrainAction(name, settings));
     }
 
     /// Asynchronous form of [Nodes#resume(String, Consumer)].

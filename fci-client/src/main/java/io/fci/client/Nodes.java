@@ -4,6 +4,7 @@ import io.fci.v1.CancelVoterChangeRequest;
 import io.fci.v1.ConfirmNodeDownRequest;
 import io.fci.v1.DemoteNodesRequest;
 import io.fci.v1.DrainNodeRequest;
+import io.fci.v1.DrainNodeResponse;
 import io.fci.v1.FenceNodeRequest;
 import io.fci.v1.GetClusterHealthRequest;
 import io.fci.v1.GetClusterHealthResponse;
@@ -103,6 +104,16 @@ public final class Nodes {
     ///     go
     public Optional<OperationHandle> drain(String name, Consumer<DrainNodeRequest.Builder> settings) {
         return calls.block(drainAction(name, settings));
+    }
+
+    /// Asks whether the cluster can spare a node, with a dry run of a drain that has `when_safe`.
+    ///
+    /// @param name its name
+    /// @param settings sets further fields of the request
+    /// @return the answer; without `safety_checked`, it came from an earlier release that has checked nothing
+    /// @throws PreconditionException with the reason `NODE_NEEDED` if the drain has to wait
+    public DrainNodeResponse checkDrain(String name, Consumer<DrainNodeRequest.Builder> settings) {
+        return calls.block(checkDrainAction(name, settings));
     }
 
     /// Lets a node take groups again. Has no effect on a node that already does.
@@ -230,11 +241,19 @@ public final class Nodes {
     }
 
     Action<Optional<OperationHandle>> drainAction(String name, Consumer<DrainNodeRequest.Builder> settings) {
+        return sendDrain(name, settings)
+                .map(answer -> operations.handleIf(answer.hasOperation(), answer.getOperation(), answer.getHeader()));
+    }
+
+    Action<DrainNodeResponse> checkDrainAction(String name, Consumer<DrainNodeRequest.Builder> settings) {
+        return sendDrain(name, settings.andThen(request -> request.setWhenSafe(true).setValidateOnly(true)));
+    }
+
+    private Action<DrainNodeResponse> sendDrain(String name, Consumer<DrainNodeRequest.Builder> settings) {
         var request = DrainNodeRequest.newBuilder().setName(name);
         settings.accept(request);
         var id = Calls.idOf(request.getRequestId());
-        return calls.mutate(NodeServiceGrpc.getDrainNodeMethod(), request.setRequestId(id).build(), id)
-                .map(answer -> operations.handleIf(answer.hasOperation(), answer.getOperation(), answer.getHeader()));
+        return calls.mutate(NodeServiceGrpc.getDrainNodeMethod(), request.setRequestId(id).build(), id);
     }
 
     Action<Void> resumeAction(String name, Consumer<ResumeNodeRequest.Builder> settings) {

@@ -273,7 +273,7 @@ public final class CoreRandom {
             case 28 -> new Command.RaiseLevel(level());
             case 21 -> new Command.ClearFailures(groupName(), maybe(this::resourceName), maybe(this::text));
             case 19 -> new Command.DrainNode(nodeName(), text(), maybe(this::nodeName), flag(), flag(),
-                    1 + random.nextInt(100), flag());
+                    1 + random.nextInt(100), flag(), of(Command.DrainNode.Condition.values()));
             case 20 -> new Command.ResumeNode(nodeName(), of(Command.ResumeNode.Back.values()));
             case 2 -> new Command.CreateGroup(groupName(), spec(), labels(), of(Group.Desired.values()), lacks(),
                     adoption());
@@ -297,7 +297,8 @@ public final class CoreRandom {
                     some(this::text));
             case 30 -> new Command.ReportProbes(nodeName(), natural(),
                     maybe(() -> new Command.ProbeResult(groupName(), natural(), some(this::probeFinding),
-                            named(this::text, _ -> resourceName()), named(() -> List.of(text()), _ -> resourceName()))));
+                            named(this::text, _ -> resourceName()),
+                            named(() -> List.of(text()), _ -> resourceName()))));
             case 29 -> new Command.ReportLacks(nodeName(), natural(), groupName(), natural(), some(this::lack));
             case 27 -> new Command.ReportNetworks(nodeName(), natural(), some(this::text));
             default -> new Command.ReportResource(nodeName(), natural(), groupName(), natural(), resourceName(),
@@ -315,7 +316,8 @@ public final class CoreRandom {
                 .withRequests(some(this::nodeName), natural()).withStartHeld(flag())
                 .withHeldResources(new TreeSet<>(some(this::resourceName))).withFormerOwner(nodeName())
                 .withUncleanNode(nodeName())
-                .withFingerprint(resourceName(), text()).withListeners(named(() -> List.of(text()), _ -> resourceName()));
+                .withFingerprint(resourceName(), text())
+                .withListeners(named(() -> List.of(text()), _ -> resourceName()));
     }
 
     private Receipt receipt() {
@@ -378,7 +380,7 @@ public final class CoreRandom {
     private PauseState paused() {
         return new PauseState.Paused(text(), text(), natural(), natural(), maybe(() -> new Drain(maybe(this::nodeName),
                 flag(), number(), maybeNatural(), of(Drain.Status.values()), maybe(this::message),
-                new TreeSet<>(some(this::groupName)))), flag());
+                new TreeSet<>(some(this::groupName)))), flag(), flag());
     }
 
     private Message message() {

@@ -121,6 +121,13 @@ class EveryRefusalTest {
                 done(new Command.NodeLost(A, state.nodes().get(A).life().last(), new Evidence.Dead("it ended")));
                 yield of(new Command.RemoveNode(A));
             }
+            case NODE_NEEDED -> {
+                state = state.atLevel(Feature.SAFE_DRAINS.level());
+                state.nodes().keySet()
+                        .forEach(node -> done(new Command.DrainNode(node, "", Optional.empty(), true, true, 1)));
+                yield of(new Command.DrainNode(A, "", Optional.empty(), false, false, 1)
+                        .with(Command.DrainNode.Condition.WHEN_SAFE));
+            }
             case USER_NOT_FOUND -> {
                 state = state.atLevel(Feature.USERS.level());
                 yield of(new Command.ChangeAccess(new Command.ChangeAccess.Revoke("alice")));

@@ -133,7 +133,9 @@ public final class MixedLog {
                     c.generation(), c.allowDisruption(), c.defer())
                     .withMask(maybe(new UpdateMask(some(List.of(UpdateMask.Part.values())), some(List.of("tier")))));
             case Command.DrainNode c -> new Command.DrainNode(c.node(), c.reason(), c.target(), c.keepGroups(),
-                    random.nextBoolean(), 2, random.nextBoolean());
+                    random.nextBoolean(), 2, random.nextBoolean(), Feature.SAFE_DRAINS.isIn(state)
+                            ? Command.DrainNode.Condition.values()[c.maxParallel() % 3]
+                            : Command.DrainNode.Condition.NONE);
             case Command.GuardUp c -> new Command.GuardUp(c.node(), c.guardUuid(), c.previousIncarnation(), c.profile(),
                     c.concerns(), c.networks(), c.tunnels(), c.teardown(), random.nextInt(2) * 700L,
                     random.nextInt(8) == 0);
@@ -236,7 +238,7 @@ public final class MixedLog {
         var findings = group.resources().keySet().stream().filter(_ -> random.nextInt(12) == 0)
                 .map(name -> new ProbeFinding(name, pick(List.of(ProbeFinding.Kind.values())), "runs it")).toList();
         var fingerprints = new TreeMap<ResourceName, String>();
-var listeners = new TreeMap<ResourceName, List<String>>();
+        var listeners = new TreeMap<ResourceName, List<String>>();
         if (random.nextInt(4) == 0) {
             some(group.resources().keySet()).forEach(name -> fingerprints.put(name, "command" + random.nextInt(3)));
             if (Feature.LISTENER_FINGERPRINTS.isIn(state)) {

@@ -102,7 +102,8 @@ class ProbePropertyTest {
 
         private void finish(Running done) {
             var schedule = schedules.get(done.node());
-            schedule.report(state, done.round(), done.findings(), Sorted.empty()).ifPresent(this::apply);
+            schedule.report(state, done.round(), done.findings(), Sorted.empty(), Sorted.empty())
+                    .ifPresent(this::apply);
             schedule.finished(state, done.round(), now);
         }
 

@@ -217,7 +217,8 @@ class ProbeRoundTest {
 
     private void listens(NodeName node, String listener) {
         apply(new Command.ReportProbes(node, state.nodes().get(node).life().last(), Optional.of(new Command.ProbeResult(
-                OLD, state.revision(), List.of(), Sorted.empty(), new TreeMap<>(Map.of(RESOURCE, List.of(listener)))))));
+                OLD, state.revision(), List.of(), Sorted.empty(),
+                new TreeMap<>(Map.of(RESOURCE, List.of(listener)))))));
     }
 
     @Test
@@ -302,7 +303,8 @@ class ProbeRoundTest {
 
     private void identify(NodeName node, String fingerprint) {
         apply(new Command.ReportProbes(node, state.nodes().get(node).life().last(), Optional.of(new Command.ProbeResult(
-                OLD, state.revision(), List.of(), Sorted.with(Sorted.empty(), RESOURCE, fingerprint), Sorted.empty()))));
+                OLD, state.revision(), List.of(), Sorted.with(Sorted.empty(), RESOURCE, fingerprint),
+                Sorted.empty()))));
     }
 
     private void tell(GroupName name, Command.Report report) {

@@ -343,10 +343,14 @@ final class Stage {
     private static Command.DrainNode drain(Words.Line line) {
         var node = new NodeName(line.word());
         var target = line.next("to") ? line.node() : Optional.<NodeName>empty();
+        var condition = line.next("when-safe")
+                ? Command.DrainNode.Condition.WHEN_SAFE
+                : line.next("for-reboot") ? Command.DrainNode.Condition.FOR_REBOOT : Command.DrainNode.Condition.NONE;
         boolean keep = line.next("keep");
         boolean force = line.next("force");
         int parallel = line.next("parallel") ? Integer.parseInt(line.word()) : Drain.DEFAULT_PARALLEL;
-        return new Command.DrainNode(node, line.hasMore() ? line.word() : "", target, keep, force, parallel);
+        return new Command.DrainNode(node, line.hasMore() ? line.word() : "", target, keep, force, parallel)
+                .with(condition);
     }
 
     /// As the leader does: at each deadline the state is told, and once more when nothing is due.

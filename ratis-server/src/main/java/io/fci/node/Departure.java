@@ -12,6 +12,8 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.time.Clock;
 import io.fci.transport.guard.Hands;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -27,6 +29,8 @@ import org.slf4j.LoggerFactory;
 /// begins with the word of the guard.
 public final class Departure implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
+    /// `fci reboot` creates it before its drain, and the boot removes it.
+    private static final Path REBOOT_PENDING = Path.of("/run/fci-reboot");
     private static final long LOOK_NANOS = 20_000_000;
     private static final long AGAIN_MILLIS = 200;
     /// How long after the start of a shutdown an overtaken request is repeated.
@@ -63,9 +67,14 @@ public final class Departure implements AutoCloseable {
 
     /// This node has a new life: it takes groups again if nobody but itself said that it should not. Does not block.
     public void back() {
-        if (isMarked()) {
+        if (resumesItself()) {
             Thread.ofVirtual().name("back").start(this::comeBack);
         }
+    }
+
+    private boolean resumesItself() {
+        return isMarked() || (journal.state().node(self).filter(node -> node.pauseState().endsWithReboot()).isPresent()
+                && Files.notExists(REBOOT_PENDING));
     }
 
     private boolean isMarked() {
@@ -74,7 +83,7 @@ public final class Departure implements AutoCloseable {
     }
 
     private void comeBack() {
-        while (open && !begun && isMarked()) {
+        while (open && !begun && resumesItself()) {
             try {
                 journal.propose(Proposal.of(new Command.ResumeNode(self, Command.ResumeNode.Back.STAY)))
                         .get(DECISION_SECONDS, TimeUnit.SECONDS);

@@ -98,7 +98,7 @@ public final class Monitor implements AutoCloseable {
     private final Set<Long> firstStops = new HashSet<>();
     private volatile Function<Command.Released, CompletableFuture<Command.Released>> releasePreparation;
     private volatile RestartCheck restartCheck = (_, _) -> Optional.empty();
-private volatile boolean stopping;
+    private volatile boolean stopping;
     /// The incarnation under which the guard is asked what runs here; 0: none.
     private volatile long taking;
     private volatile List<Conditions.Exit> overlooked = List.of();
@@ -192,8 +192,8 @@ private volatile boolean stopping;
     }
 
     public void beforeRestart(RestartCheck check) {
-restartCheck = check;
-}
+        restartCheck = check;
+    }
 
     /// One look in the queue is enough: the state is read after it is taken.
     private void look() {
@@ -514,7 +514,9 @@ restartCheck = check;
         begin(start.number(), step, () -> {
             printed.starts(step.owned().group().value(), step.resource().name().value());
             // The first attempt of an epoch has waited for the cluster's probes.
-            var obstacle = step.attempt() > 1 ? restartCheck.obstacle(Residents.claim(step), step.resource()) : Optional.<String>empty();
+            var obstacle = step.attempt() > 1
+                    ? restartCheck.obstacle(Residents.claim(step), step.resource())
+                    : Optional.<String>empty();
             if (obstacle.isPresent()) {
                 throw new AgentFailed(obstacle.get());
             }

@@ -427,7 +427,7 @@ public final class FciServer implements AutoCloseable {
         var probes = keep(new ProbeLoop(config.node(), shared.journal(), new GuardProbes(shared.guard()),
                 shared.units(), timers, ending::because));
         monitor.beforeRelease(probes::withProbes);
-monitor.beforeRestart(probes::restartObstacle);
+        monitor.beforeRestart(probes::restartObstacle);
         keep(new WatchdogUnitReporter(config.node(), shared.journal(), shared.units()::hasWatchdog, ending::because));
         keep(new Telling(config.node(), clusterId, shared.journal(), shared.network(), clock, ending::because));
         observers.add(keep(new Sights(config.node(), shared.journal(), shared.guard(), clock, others,

@@ -19,7 +19,7 @@ import picocli.CommandLine;
 final class UnsettledCommands {
     /// These need no cluster, set up the local machine, or report what the contacted node itself sees.
     private static final Set<String> LOCAL = Set.of("completion", "dashboard", "help", "import keepalived", "init",
-            "join", "migrate", "recover", "report", "schema", "validate", "version");
+            "join", "migrate", "reboot", "recover", "report", "schema", "validate", "version");
 
     private UnsettledCommands() {}
 

@@ -6,11 +6,14 @@ import io.fci.cli.output.OperationResult;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
 import io.fci.client.FciClient;
+import io.fci.v1.DrainNodeRequest;
 import io.fci.v1.DrainStatus;
 import io.fci.v1.ReadOptions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,20 +50,28 @@ public final class DrainCommand implements Callable<Integer> {
     @Option(names = "--parallel", paramLabel = "N", defaultValue = "4", description = "Maximum number of concurrent moves. Default: ${DEFAULT-VALUE}.")
     private int parallel;
 
+    @Option(names = "--when-safe", description = "First wait until the cluster can spare the node, for --timeout"
+            + " (default: 1h).")
+    private boolean whenSafe;
+
     DrainCommand(Terminal terminal) {
         this.terminal = terminal;
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         try (var client = options.open()) {
-            var handle = client.nodes().drain(node, r -> r.setReason(reason)
+            Consumer<DrainNodeRequest.Builder> settings = r -> r.setReason(reason)
                     .setTargetNode(target)
                     .setKeepGroups(keepGroups)
                     .setForce(force)
                     .setMaxParallel(parallel)
                     .setRequestId(options.requestId())
-                    .setValidateOnly(options.dryRun()));
+                    .setValidateOnly(options.dryRun());
+            var handle = whenSafe
+                    ? new SafeDrain(client.nodes(), node, terminal).begin(settings,
+                            options.dryRun() ? Duration.ZERO : options.safeDrainTimeout())
+                    : client.nodes().drain(node, settings);
             if (options.dryRun() && !keepGroups) {
                 terminal.note("A valid drain can still fail. 'fci simulate --drain " + ShortNames.of(node)
                         + "' shows where the groups would go.");

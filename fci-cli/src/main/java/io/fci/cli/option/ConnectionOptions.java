@@ -55,6 +55,7 @@ public final class ConnectionOptions {
     private static final Path CONFIGURATION = Path.of("/etc/fci");
     private static final Duration DEFAULT_BUDGET = Duration.ofSeconds(10);
     private static final Duration DEFAULT_OPERATION_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration DEFAULT_SAFE_DRAIN_TIMEOUT = Duration.ofHours(1);
     private static final int ATTEMPTS = 5;
     /// A timeout that is meant for a long operation must not be spent on one silent node.
     private static final Duration MAX_ATTEMPT = Duration.ofSeconds(20);
@@ -86,6 +87,16 @@ public final class ConnectionOptions {
 
     public Duration operationTimeout() {
         return timeout.orElse(DEFAULT_OPERATION_TIMEOUT);
+    }
+
+    /// Other nodes may have to reboot and catch up first.
+    public Duration safeDrainTimeout() {
+        return timeout.orElse(DEFAULT_SAFE_DRAIN_TIMEOUT);
+    }
+
+    /// The name of this machine's node; empty if the command may talk to another cluster.
+    public Optional<String> localNode() {
+        return givenEndpoints().isEmpty() ? OwnCluster.nodeName(CONFIGURATION) : Optional.empty();
     }
 
     public FciClient open() {

@@ -11,6 +11,7 @@ import io.fci.client.OperationHandle;
 import io.fci.client.WaitTimedOutException;
 import io.fci.v1.Operation;
 import io.fci.v1.Step;
+import java.time.Duration;
 import java.util.Locale;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,6 +34,10 @@ public final class OperationOptions {
 
     public FciClient open() {
         return connection.openForOperations();
+    }
+
+    public Duration safeDrainTimeout() {
+        return connection.safeDrainTimeout();
     }
 
     public Format format() {

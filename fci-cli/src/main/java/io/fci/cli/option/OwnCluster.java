@@ -51,6 +51,11 @@ record OwnCluster(List<String> endpoints, Optional<Path> tls) {
         }
     }
 
+    static Optional<String> nodeName(Path directory) {
+        return in(directory).flatMap(_ -> BoundedYaml.parse(BoundedYaml.text(directory.resolve("node.yaml"))))
+                .flatMap(top -> scalar(entries(top).get("node")));
+    }
+
     /// The certificate of a command that names none: the client directory, else the node's own. Empty for plain text.
     static Optional<Tls> credentials(Path directory, boolean namesEndpoints) {
         var client = namesEndpoints ? installedCertificates(directory) : in(directory).flatMap(OwnCluster::tls);

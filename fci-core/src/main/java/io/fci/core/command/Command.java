@@ -368,7 +368,24 @@ public sealed interface Command {
     /// @param maxParallel how many groups move at once
     /// @param shutdown the node drains itself because it is shutting down
     record DrainNode(NodeName node, String reason, Optional<NodeName> target, boolean keepGroups, boolean force,
-            int maxParallel, boolean shutdown) implements Command {
+            int maxParallel, boolean shutdown, Condition condition) implements Command {
+        public enum Condition {
+            NONE,
+            /// Refused while the cluster cannot spare the node.
+            WHEN_SAFE,
+            /// Also refused during another reboot. Groups that cannot move stop, and the next boot ends the drain.
+            FOR_REBOOT
+        }
+
+        public DrainNode(NodeName node, String reason, Optional<NodeName> target, boolean keepGroups, boolean force,
+                int maxParallel, boolean shutdown) {
+            this(node, reason, target, keepGroups, force, maxParallel, shutdown, Condition.NONE);
+        }
+
+        public DrainNode with(Condition next) {
+            return new DrainNode(node, reason, target, keepGroups, force, maxParallel, shutdown, next);
+        }
+
         /// An operator's request.
         public DrainNode(NodeName node, String reason, Optional<NodeName> target, boolean keepGroups, boolean force,
                 int maxParallel) {
@@ -383,7 +400,10 @@ public sealed interface Command {
 
         @Override
         public Optional<Feature> needs() {
-            return shutdown ? Optional.of(Feature.TYPED_NODE_STATUS) : Optional.empty();
+            if (condition != Condition.NONE) {
+return Optional.of(Feature.SAFE_DRAINS);
+}
+return shutdown ? Optional.of(Feature.TYPED_NODE_STATUS) : Optional.empty();
         }
     }
 

@@ -68,6 +68,9 @@ final class NodeProblems {
             add(ProblemCode.NODE_DOWN, name, since,
                     "has started again, but takes no lease: " + withheldLease(node).get(),
                     "if this lasts, " + start);
+        } else if (node.life() instanceof Life.Down && node.pauseState().endsWithReboot()) {
+            add(ProblemCode.NODE_DOWN, name, since, "has not returned from 'fci reboot', so other reboots wait",
+                    "if this lasts, " + start);
         } else if (node.life() instanceof Life.Down down) {
             add(ProblemCode.NODE_DOWN, name, since, "is down: " + Wording.of(down.why()), node.isFormerMember()
                     ? "keep it off until you replace or remove it; see 'fci help token'"

@@ -173,7 +173,7 @@ public final class ProbeResults {
                 .filter(finding -> isManagedOn(group, finding.resource(),
                         node) == (finding.kind() == ProbeFinding.Kind.UNCONTAINED)
                         || (finding.kind() == ProbeFinding.Kind.ACTIVE && Feature.LISTENER_FINGERPRINTS.isIn(state)
-                        && isWatchedOn(group, finding.resource(), node)))
+                                && isWatchedOn(group, finding.resource(), node)))
                 .map(finding -> classify(group, node, finding)).sorted(order)
                 .limit(ProbeFinding.MAX_PER_NODE).toList();
     }

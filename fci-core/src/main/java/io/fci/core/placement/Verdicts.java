@@ -111,7 +111,7 @@ public final class Verdicts {
         return group.owner().filter(owner -> owner.node().equals(node.name())).isPresent();
     }
 
-    private static Optional<Finding> life(Node node) {
+    static Optional<Finding> life(Node node) {
         return switch (node.life()) {
             case Life.Never() -> Optional.of(new Finding(Rule.NOT_JOINED, MessageCode.NOT_JOINED.of(), ""));
             case Life.Down(var incarnation, var why) ->

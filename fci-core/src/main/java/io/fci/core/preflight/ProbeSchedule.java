@@ -77,7 +77,7 @@ public final class ProbeSchedule {
             leftovers = List.copyOf(leftovers);
             competitors = List.copyOf(competitors);
             identified = List.copyOf(identified);
-watched = List.copyOf(watched);
+            watched = List.copyOf(watched);
         }
     }
 
@@ -133,10 +133,11 @@ watched = List.copyOf(watched);
                 .filter(group -> group.probes().requests().containsKey(self)
                         || !ProbeResults.toStore(state, group, self, findings).equals(group.probes().findingsOf(self))
                         || !group.probes().listeners().entrySet().containsAll(listeners.entrySet())
-|| fingerprints.entrySet().stream().anyMatch(
+                        || fingerprints.entrySet().stream().anyMatch(
                                 each -> !group.probes().fingerprintsOf(each.getKey()).contains(each.getValue())))
                 .map(group -> new Command.ReportProbes(self, round.incarnation(),
-                        Optional.of(new Command.ProbeResult(group.name(), round.revision(), findings, fingerprints, listeners))));
+                        Optional.of(new Command.ProbeResult(group.name(), round.revision(), findings, fingerprints,
+                                listeners))));
     }
 
     public void finished(State state, Round round, long now) {
@@ -174,7 +175,7 @@ watched = List.copyOf(watched);
                             && !state.isWitness(self))
                     .ifPresent(group -> {
                         long wait = hasNewProcess(group) ? IDENTIFY_MILLIS : interval(group);
-put(new Slot(name, Math.min(due, now + wait), cost(group)));
+                        put(new Slot(name, Math.min(due, now + wait), cost(group)));
                         if (group.probes().requests().containsKey(self)) {
                             priorities.put(name, group.spec().priority());
                             requested.add(name);

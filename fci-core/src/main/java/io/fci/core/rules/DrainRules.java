@@ -5,7 +5,9 @@ import static io.fci.core.command.Refusal.Reason.NODE_NOT_ELIGIBLE;
 import static io.fci.core.command.Refusal.Reason.OPERATION_IN_PROGRESS;
 
 import io.fci.core.command.Command;
+import io.fci.core.command.Refusal;
 import io.fci.core.command.Remedy;
+import io.fci.core.placement.DrainSafety;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.Shutdown;
 import io.fci.core.placement.Verdicts;
@@ -47,9 +49,13 @@ public final class DrainRules {
     public static void drain(Turn turn, Command.DrainNode c) {
         var node = node(turn, c.node());
         requireSensible(turn, c);
+        requireSafe(turn, c);
         var before = node.pauseState().paused();
-        var paused = new Paused(c.reason(), turn.principal(), before.map(Paused::since).orElse(turn.now()),
-                before.map(Paused::sinceWall).orElse(turn.wall()), before.flatMap(Paused::drain), c.shutdown());
+        boolean reboot = c.condition() == Command.DrainNode.Condition.FOR_REBOOT;
+        // A reboot undoes only its own drain, so it leaves an operator's as it is.
+        var paused = before.filter(_ -> reboot).orElseGet(() -> new Paused(c.reason(), turn.principal(),
+                before.map(Paused::since).orElse(turn.now()), before.map(Paused::sinceWall).orElse(turn.wall()),
+                before.flatMap(Paused::drain), c.shutdown(), reboot));
         if (c.keepGroups()) {
             if (node.pauseState().draining().isPresent()) {
                 end(turn, node.withPauseState(paused), paused, Status.FAILED,
@@ -101,6 +107,20 @@ public final class DrainRules {
                         Verdicts.obstacles(turn.state(), group.name(), group.spec(), List.of(node))), "group",
                         group.name().value()).suggesting(Remedy.FORCE);
             }
+        }
+    }
+
+    private static void requireSafe(Turn turn, Command.DrainNode c) {
+        var safety = new DrainSafety(turn.state(), c.node());
+        var obstacles = switch (c.condition()) {
+            case NONE -> List.<Message>of();
+            case WHEN_SAFE -> safety.obstacles();
+            case FOR_REBOOT -> safety.rebootObstacles();
+        };
+        if (!obstacles.isEmpty()) {
+            throw Refused.because(Refusal.Reason.NODE_NEEDED,
+                    MessageCode.REFUSE_NODE_NEEDED.of(c.node(), MessageCode.CLAUSES.join(obstacles)), "node",
+                    c.node().value());
         }
     }
 
@@ -195,10 +215,13 @@ public final class DrainRules {
         while (groups.hasNext() && moving < drain.maxParallel()) {
             var group = groups.next();
             var owned = group.owner().orElseThrow();
+            boolean force = drain.force() || (node.pauseState().endsWithReboot()
+                    && turn.state().group(group.name().root())
+                            .filter(new DrainSafety(turn.state(), node.name())::isImmovable).isPresent());
             if (owned.intent() instanceof Intent.Stop) {
                 moving++;
             } else if (group.name().isChild()) {
-                waiting |= ChildDrain.advance(turn, group, drain.force(), stays::add);
+                waiting |= ChildDrain.advance(turn, group, force, stays::add);
             } else {
                 var target = target(turn, group, drain, node.name());
                 var lock = group.holds().locked().entrySet().stream().findFirst();
@@ -209,7 +232,7 @@ public final class DrainRules {
                         && !Shutdown.isMarked(turn.state(), node)) {
                     stays.add(MessageCode.NO_STANDBY_CAUGHT_UP.of(group.name()));
                 } else if (target.isEmpty()
-                        && (!drain.force() || SwitchoverRules.awaitsStandby(turn.state(), group, node))) {
+                        && (!force || SwitchoverRules.awaitsStandby(turn.state(), group, node))) {
                     stays.add(MessageCode.NO_DRAIN_TARGET.of(group.name(), Verdicts.obstacles(turn.state(),
                             group.name(), group.spec(), List.of(node.name()))));
                 } else {

@@ -137,7 +137,8 @@ public final class ProbeRules {
 
     /// What remains of the results when the group goes offline. Only its mark gets a node probed that may not host it.
     static ProbeState whileOffline(Turn turn, Group group) {
-        var kept = ProbeState.NONE.withFingerprints(group.probes().fingerprints()).withListeners(group.probes().listeners());
+        var kept = ProbeState.NONE.withFingerprints(group.probes().fingerprints())
+                .withListeners(group.probes().listeners());
         for (var name : group.probes().formerOwners()) {
             if (turn.state().node(name).filter(node -> !node.mayHost(group.spec())).isPresent()) {
                 kept = kept.withFormerOwner(name);
@@ -165,7 +166,8 @@ public final class ProbeRules {
         fingerprints.keySet().removeIf(name -> !command(before, name).equals(command(after, name)));
         var listeners = new TreeMap<>(after.probes().listeners());
         listeners.keySet().removeIf(name -> !subject(before, name).equals(subject(after, name)));
-        return requestAfterUpdate(turn, before, after.withProbes(after.probes().withFingerprints(fingerprints).withListeners(listeners)));
+        return requestAfterUpdate(turn, before,
+                after.withProbes(after.probes().withFingerprints(fingerprints).withListeners(listeners)));
     }
 
     private static Optional<List<String>> command(Group group, ResourceName name) {

@@ -175,7 +175,9 @@ public enum Feature {
     /// An update that restarts the copies of replicated data has an operation.
     ROLLOUT_OPERATIONS(5),
     /// Probes also know a process by its executable and sockets, and an owner reports a second copy beside its own.
-    LISTENER_FINGERPRINTS(5);
+    LISTENER_FINGERPRINTS(5),
+    /// A drain may be refused while the cluster needs the node, and may end with the node's next boot.
+    SAFE_DRAINS(5);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -19,15 +19,17 @@ public sealed interface PauseState {
     /// @param since cluster time in milliseconds
     /// @param drain moving away what it owns; empty: what it owns stays
     /// @param shutdown the node paused itself to shut down; false below [Feature#TYPED_NODE_STATUS]
-    record Paused(String reason, String by, long since, long sinceWall, Optional<Drain> drain, boolean shutdown)
+    /// @param untilReboot the node resumes itself after its next boot
+    record Paused(String reason, String by, long since, long sinceWall, Optional<Drain> drain, boolean shutdown,
+            boolean untilReboot)
             implements
                 PauseState {
         public Paused asShutdown() {
-            return new Paused(reason, by, since, sinceWall, drain, true);
+            return new Paused(reason, by, since, sinceWall, drain, true, untilReboot);
         }
 
         public Paused withDrain(Drain next) {
-            return new Paused(reason, by, since, sinceWall, Optional.of(next), shutdown);
+            return new Paused(reason, by, since, sinceWall, Optional.of(next), shutdown, untilReboot);
         }
 
         /// "by anna: kernel update", to follow "it is paused".
@@ -39,6 +41,10 @@ public sealed interface PauseState {
 
     default Optional<Paused> paused() {
         return this instanceof Paused p ? Optional.of(p) : Optional.empty();
+    }
+
+    default boolean endsWithReboot() {
+        return paused().filter(Paused::untilReboot).isPresent();
     }
 
     /// The drain that is still under way.

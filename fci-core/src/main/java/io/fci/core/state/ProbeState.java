@@ -19,13 +19,13 @@ import java.util.stream.Stream;
 public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName, List<ProbeFinding>> findings,
         boolean startHeld, SortedSet<ResourceName> heldResources, SortedSet<NodeName> uncleanNodes,
         SortedSet<NodeName> formerOwners, SortedMap<ResourceName, List<String>> fingerprints,
- SortedMap<ResourceName, List<String>> listeners) {
+        SortedMap<ResourceName, List<String>> listeners) {
     public static final ProbeState NONE = new ProbeState(Sorted.empty(), Sorted.empty(), false, Sorted.emptySet(),
             Sorted.emptySet(), Sorted.emptySet(), Sorted.empty(), Sorted.empty());
     /// A process that has had as many command lines probably has a new one at each start.
     public static final int MAX_FINGERPRINTS = 4;
     public static final int MAX_FINGERPRINT_LENGTH = 80;
- public static final int MAX_LISTENERS = 8;
+    public static final int MAX_LISTENERS = 8;
 
     public ProbeState {
         requests = Sorted.copyOf(requests);
@@ -34,7 +34,7 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
         uncleanNodes = Sorted.copyOf(uncleanNodes);
         formerOwners = Sorted.copyOf(formerOwners);
         fingerprints = Sorted.copyOf(fingerprints);
- listeners = Sorted.copyOf(listeners);
+        listeners = Sorted.copyOf(listeners);
     }
 
     public List<ProbeFinding> findingsOf(NodeName node) {
@@ -113,7 +113,8 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
     }
 
     public ProbeState withFingerprints(SortedMap<ResourceName, List<String>> next) {
-        return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes, formerOwners, next, listeners);
+        return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes, formerOwners, next,
+                listeners);
     }
 
     public List<String> listenersOf(ResourceName resource) {
@@ -121,6 +122,7 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
     }
 
     public ProbeState withListeners(SortedMap<ResourceName, List<String>> next) {
-        return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes, formerOwners, fingerprints, next);
+        return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes, formerOwners, fingerprints,
+                next);
     }
 }

@@ -51,6 +51,13 @@ public final class Wording {
             case COPY_FAILED_ON -> "its copy on {0} is not running: {1}";
             case NO_NODE_FOR_COPY -> "no possible node is up and takes groups";
             case COPY_NODE_DOWN -> "{0} was down";
+            case REFUSE_NODE_NEEDED -> "the cluster cannot spare {0} now: {1}";
+            case QUORUM_NEEDS_NODE -> "a quorum needs {0} of the voters, and {1} would remain{2}";
+            case VOTERS_ARE_CHANGING -> "the voters are changing";
+            case IS_REBOOTING -> "has not finished its reboot";
+            case DATA_NEEDS_NODE -> "{0} needs {1} of its other copies to be up to date, and has {2}";
+            case COPY_IS_CATCHING_UP -> "the copy of {0} on {1} has not caught up yet";
+            case RUNS_NOWHERE_ELSE -> "{0} is online on no other available node";
             case COPY_STOPPED -> "it was not running as a standby";
             case COPY_DATA_REPLACED -> "its data was lost or had to be rebuilt";
             case COPY_DRAINED -> "its node was drained or shut down";

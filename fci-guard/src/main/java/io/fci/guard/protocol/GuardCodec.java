@@ -164,7 +164,7 @@ public final class GuardCodec {
             case ProbeRequest.FindProcess r -> spawn(out.tag(3).list(r.fingerprints(), Packer::text), r.program());
             case ProbeRequest.IdentifyProcess r -> spawn(out.tag(10), r.program());
             case ProbeRequest.IdentifyListeners r -> spawn(out.tag(11), r.program());
- case ProbeRequest.FindUncontained r -> out.tag(4).text(r.group()).text(r.resource());
+            case ProbeRequest.FindUncontained r -> out.tag(4).text(r.group()).text(r.resource());
             case ProbeRequest.Run r -> spawn(out.tag(5).i32(r.command().limitMillis()), r.command().program());
             case ProbeRequest.IdentifyStorage r -> storage(out.tag(6), r.storage());
             case ProbeRequest.IdentifyUnit r -> out.tag(7).text(r.unit());
@@ -199,7 +199,7 @@ public final class GuardCodec {
             case 8 -> new ProbeRequest.FindLinkFault(in.text());
             case 9 -> new ProbeRequest.Ping(in.text(), in.i32());
             case 10 -> new ProbeRequest.IdentifyProcess(spawn(in));
- case 11 -> new ProbeRequest.IdentifyListeners(spawn(in));
+            case 11 -> new ProbeRequest.IdentifyListeners(spawn(in));
             default -> throw new WireException("unknown kind of probe");
         };
     }

@@ -20,6 +20,14 @@ public final class DrainReader {
                 request.hasMaxParallel()
                         ? Numbers.within("max_parallel", "max_parallel", request.getMaxParallel(), 1,
                                 Drain.MOST_PARALLEL)
-                        : Drain.DEFAULT_PARALLEL);
+                        : Drain.DEFAULT_PARALLEL)
+                .with(condition(request));
+    }
+
+    private static Command.DrainNode.Condition condition(DrainNodeRequest request) {
+        if (request.getForReboot()) {
+            return Command.DrainNode.Condition.FOR_REBOOT;
+        }
+        return request.getWhenSafe() ? Command.DrainNode.Condition.WHEN_SAFE : Command.DrainNode.Condition.NONE;
     }
 }

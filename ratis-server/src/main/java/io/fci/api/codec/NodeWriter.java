@@ -83,6 +83,7 @@ public final class NodeWriter {
     private static DrainStatus write(PauseState.Paused paused) {
         var message = DrainStatus.newBuilder()
                 .setInitiator(paused.by())
+                .setUntilReboot(paused.untilReboot())
                 .setState(paused.drain().map(drain -> switch (drain.status()) {
                     case RUNNING -> DrainStatus.State.STATE_RUNNING;
                     case DONE -> DrainStatus.State.STATE_DONE;

@@ -19,6 +19,7 @@ import io.fci.api.codec.UnknownFields;
 import io.fci.api.validation.FencingCheck;
 import io.fci.core.command.Command;
 import io.fci.core.command.Command.ResumeNode.Back;
+import io.fci.core.placement.DrainSafety;
 import io.fci.core.state.Fencing;
 import io.fci.core.state.Footprint;
 import io.fci.core.state.Names;
@@ -203,6 +204,11 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
             var done = mutations.decide(request, () -> DrainReader.read(name, request));
             var response = DrainNodeResponse.newBuilder().setHeader(consensus.header(done.revision()));
             WrittenObject.operation(done, () -> LegacyReceipts.drain(done, name)).ifPresent(response::setOperation);
+            if (request.getWhenSafe() || request.getForReboot()) {
+                response.setSafetyChecked(true);
+                new DrainSafety(done.state(), name).immovableGroups()
+                        .forEach(group -> response.addImmovableGroups(ApiNames.of(group)));
+            }
             return response.build();
         });
     }

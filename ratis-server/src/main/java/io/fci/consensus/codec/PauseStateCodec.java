@@ -46,6 +46,7 @@ final class PauseStateCodec {
                 .setReason(paused.reason())
                 .setBy(paused.by())
                 .setShutdown(paused.shutdown())
+                .setUntilReboot(paused.untilReboot())
                 .setSince(paused.since())
                 .setSinceWall(paused.sinceWall());
         paused.drain().map(PauseStateCodec::encode).ifPresent(out::setDrain);
@@ -56,7 +57,8 @@ final class PauseStateCodec {
         at.known(in);
         return new PauseState.Paused(in.getReason(), in.getBy(), at.natural("since", in.getSince()),
                 at.natural("since_wall", in.getSinceWall()),
-                at.optional("drain", in.hasDrain(), in.getDrain(), PauseStateCodec::decode), in.getShutdown());
+                at.optional("drain", in.hasDrain(), in.getDrain(), PauseStateCodec::decode), in.getShutdown(),
+                in.getUntilReboot());
     }
 
     private static StateProto.Drain encode(Drain drain) {
@@ -98,6 +100,11 @@ final class PauseStateCodec {
                 .setReason(c.reason())
                 .setKeepGroups(c.keepGroups())
                 .setShutdown(c.shutdown())
+                .setCondition(switch (c.condition()) {
+                    case NONE -> EntryProto.DrainNode.Condition.CONDITION_UNSPECIFIED;
+                    case WHEN_SAFE -> EntryProto.DrainNode.Condition.WHEN_SAFE;
+                    case FOR_REBOOT -> EntryProto.DrainNode.Condition.FOR_REBOOT;
+                })
                 .setForce(c.force())
                 .setMaxParallel(c.maxParallel());
         c.target().map(NodeName::value).ifPresent(out::setTarget);
@@ -108,7 +115,12 @@ final class PauseStateCodec {
         at.known(in);
         return new Command.DrainNode(NODE.apply(in.getNode(), at.in("node")), in.getReason(),
                 at.optional("target", in.hasTarget(), in.getTarget(), NODE), in.getKeepGroups(), in.getForce(),
-                at.natural("max_parallel", in.getMaxParallel()), in.getShutdown());
+                at.natural("max_parallel", in.getMaxParallel()), in.getShutdown(), switch (in.getCondition()) {
+                    case CONDITION_UNSPECIFIED -> Command.DrainNode.Condition.NONE;
+                    case WHEN_SAFE -> Command.DrainNode.Condition.WHEN_SAFE;
+                    case FOR_REBOOT -> Command.DrainNode.Condition.FOR_REBOOT;
+                    case UNRECOGNIZED -> throw at.in("condition").wrong("unknown value " + in.getConditionValue());
+                });
     }
 
     static EntryProto.ResumeNode encode(Command.ResumeNode c) {

@@ -40,7 +40,7 @@ final class ProbeCodec {
             var message = out.getResultBuilder().setGroup(result.group().value()).setRevision(result.revision())
                     .addAllFindings(encode(result.findings()));
             result.fingerprints().forEach((name, value) -> message.addFingerprints(encode(name, List.of(value))));
-result.listeners().forEach((name, values) -> message.addListeners(encode(name, values)));
+            result.listeners().forEach((name, values) -> message.addListeners(encode(name, values)));
         });
         return out.build();
     }
@@ -62,7 +62,7 @@ result.listeners().forEach((name, values) -> message.addListeners(encode(name, v
                         throw place.wrong("needs one value");
                     }
                     return fingerprints(each, place).getFirst();
-}), at.map("listeners", in.getListenersList(), ProbeCodec::resource, ProbeCodec::fingerprints));
+                }), at.map("listeners", in.getListenersList(), ProbeCodec::resource, ProbeCodec::fingerprints));
     }
 
     private static ProbeProto.CommandFingerprints encode(ResourceName resource, List<String> fingerprints) {
@@ -89,7 +89,7 @@ result.listeners().forEach((name, values) -> message.addListeners(encode(name, v
         probes.uncleanNodes().forEach(node -> out.addUncleanNodes(node.value()));
         probes.formerOwners().forEach(node -> out.addFormerOwners(node.value()));
         probes.fingerprints().forEach((name, values) -> out.addFingerprints(encode(name, values)));
-probes.listeners().forEach((name, values) -> out.addListeners(encode(name, values)));
+        probes.listeners().forEach((name, values) -> out.addListeners(encode(name, values)));
         return out.build();
     }
 
@@ -104,7 +104,7 @@ probes.listeners().forEach((name, values) -> out.addListeners(encode(name, value
                 new TreeSet<>(at.list("unclean_nodes", in.getUncleanNodesList(), NODE)),
                 new TreeSet<>(at.list("former_owners", in.getFormerOwnersList(), NODE)),
                 at.map("fingerprints", in.getFingerprintsList(), ProbeCodec::resource, ProbeCodec::fingerprints),
-at.map("listeners", in.getListenersList(), ProbeCodec::resource, ProbeCodec::fingerprints));
+                at.map("listeners", in.getListenersList(), ProbeCodec::resource, ProbeCodec::fingerprints));
     }
 
     private static long revision(ProbeProto.ProbeState.Request in, At at) {

@@ -41,8 +41,8 @@ public final class ProbeLoop implements AutoCloseable {
     private final Journal journal;
     private final PausableClock clock;
     private final NodeName self;
-private final ResourceProber prober;
-private final ProcessProber processes;
+    private final ResourceProber prober;
+    private final ProcessProber processes;
     private final Consumer<Throwable> fatal;
     /// Guarded by its own monitor.
     private final ProbeSchedule schedule;
@@ -56,8 +56,8 @@ private final ProcessProber processes;
         this.clock = clock;
         this.fatal = fatal;
         this.self = self;
-this.processes = new ProcessProber(self, guard);
-this.prober = new ResourceProber(self, guard, units, new DuplicateFinder(guard, clock), processes);
+        this.processes = new ProcessProber(self, guard);
+        this.prober = new ResourceProber(self, guard, units, new DuplicateFinder(guard, clock), processes);
         this.schedule = new ProbeSchedule(self);
         this.task = new BackgroundTask("probe", fatal).wakeOn(journal.changes(change -> change.includes(TRIGGERS)));
         units.follow(unit -> {
@@ -126,7 +126,7 @@ this.prober = new ResourceProber(self, guard, units, new DuplicateFinder(guard, 
                     Thread.sleep(RETRY_MILLIS);
                 } else {
                     var fingerprints = processes.fingerprints(round);
-var listeners = processes.listeners(round);
+                    var listeners = processes.listeners(round);
                     Optional<Command.ReportProbes> report;
                     synchronized (schedule) {
                         report = schedule.report(journal.state(), round, findings, fingerprints, listeners);

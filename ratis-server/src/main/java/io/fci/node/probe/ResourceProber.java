@@ -53,7 +53,7 @@ final class ResourceProber {
     private final GuardProbes guard;
     private final UnitStates units;
     private final DuplicateFinder duplicates;
-private final ProcessProber processes;
+    private final ProcessProber processes;
 
     /// The probe could not tell whether the resource is active.
     private static final class Inconclusive extends Exception {
@@ -62,8 +62,9 @@ private final ProcessProber processes;
         }
     }
 
-    ResourceProber(NodeName self, GuardProbes guard, UnitStates units, DuplicateFinder duplicates, ProcessProber processes) {
-this.processes = processes;
+    ResourceProber(NodeName self, GuardProbes guard, UnitStates units, DuplicateFinder duplicates,
+            ProcessProber processes) {
+        this.processes = processes;
         this.self = self;
         this.guard = guard;
         this.units = units;

@@ -72,7 +72,8 @@ final class ProcessSearch {
         for (var fingerprint : fingerprints) {
             var name = CommandFingerprint.name(fingerprint);
             for (int pid : index().getOrDefault(name, List.of())) {
-                if (!own.contains(pid) && hasFingerprint(pid, name, fingerprint, program) && isSameNamespace(pid) && !isManaged(pid)) {
+                if (!own.contains(pid) && hasFingerprint(pid, name, fingerprint, program) && isSameNamespace(pid)
+                        && !isManaged(pid)) {
                     return Optional.of("runs " + name + " outside of the group, with the command line that "
                             + program.argv().getFirst() + " gives it (process " + pid + ")");
                 }
@@ -81,7 +82,8 @@ final class ProcessSearch {
         return findListener(program, fingerprints, own);
     }
 
-    private Optional<String> findListener(HandsRequest.Spawn program, List<String> fingerprints, Set<Integer> own) throws IOException {
+    private Optional<String> findListener(HandsRequest.Spawn program, List<String> fingerprints, Set<Integer> own)
+            throws IOException {
         var search = new ListenerSearch();
         if (!search.anyInUse(fingerprints)) {
             return Optional.empty();

@@ -112,7 +112,8 @@ public final class ResourceProbes {
             case ProbeRequest.IdentifyListeners(var program) -> reply.accept(demo
                     ? said(Optional.empty())
                     : bounded(request, program.argv().getFirst(), () -> Optional.of(
-                    processes.identifyListeners(program).stream().limit(MAX_LISTENERS).collect(Collectors.joining("\n")))));
+                            processes.identifyListeners(program).stream().limit(MAX_LISTENERS)
+                                    .collect(Collectors.joining("\n")))));
             case ProbeRequest.FindUncontained(var group, var resource) ->
                 reply.accept(said(machine.processes().uncontained(group, resource)));
             case ProbeRequest.FindLinkFault(var name) -> reply.accept(said(linkFault(name)));

@@ -1,0 +1,122 @@
+package io.fci.cli.command;
+
+import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.output.ExitCode;
+import io.fci.cli.output.Terminal;
+import io.fci.client.FciException;
+import io.fci.client.Nodes;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `fci reboot`.
+@Command(name = "reboot", mixinStandardHelpOptions = true, description = {
+        "Drain and reboot this machine when the cluster can spare it.",
+        "Nodes take turns, and take groups again after the boot. Groups that no other node can run are stopped."
+                + " --timeout limits the whole wait (default: 1h)."}, footer = {
+                        "  fci reboot --comment 'kernel upgrade'"})
+public final class RebootCommand implements Callable<Integer> {
+    /// The daemon ends the drain once a boot has removed this file.
+    private static final Path PENDING = Path.of("/run/fci-reboot");
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Terminal terminal;
+
+    @Mixin
+    private ConnectionOptions connection;
+
+    @Option(names = {"-c", "--comment"}, paramLabel = "TEXT", description = "Reason, shown with the node's status.")
+    private String reason = "reboot";
+
+    @Option(names = "--dry-run", description = "Only check whether the machine could reboot now.")
+    private boolean dryRun;
+
+    RebootCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        var node = connection.localNode();
+        try {
+            var obstacle = node.isEmpty()
+                    ? Optional.of("run it as root on a node, without --endpoint and FCI_ENDPOINTS")
+                    : LocalSystemd.rebootObstacle();
+            if (obstacle.isPresent()) {
+                terminal.error("not rebooting: " + obstacle.get());
+                return ExitCode.PRECONDITION.number();
+            }
+            try (var client = connection.open(REQUEST_TIMEOUT)) {
+                return (dryRun ? check(client.nodes(), node.get()) : reboot(client.nodes(), node.get())).number();
+            }
+        } catch (IOException e) {
+            terminal.error("cannot reboot: " + e.getMessage());
+            return ExitCode.OTHER.number();
+        }
+    }
+
+    private ExitCode check(Nodes nodes, String node) throws InterruptedException {
+        new SafeDrain(nodes, node, terminal).begin(request -> request.setForReboot(true).setValidateOnly(true),
+                Duration.ZERO);
+        terminal.line("The cluster can spare " + node + ". Nothing was changed.");
+        return ExitCode.OK;
+    }
+
+    private ExitCode reboot(Nodes nodes, String node) throws IOException, InterruptedException {
+        try (var pending = FileChannel.open(PENDING, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                var lock = pending.tryLock()) {
+            if (lock == null) {
+                terminal.error("another 'fci reboot' is running on this machine");
+                return ExitCode.CONFLICT;
+            }
+            // An earlier run may have begun the reboot, and then no other node must get its turn.
+            boolean wasDrained = nodes.get(node).getSpec().getDrained();
+            try {
+                drain(nodes, node);
+            } catch (FciException e) {
+                terminal.note("Not rebooting " + node + ".");
+                if (!wasDrained) {
+                    undoDrain(nodes, node);
+                }
+                throw e;
+            }
+            terminal.line(node + " is drained and reboots now. If it does not, run 'fci resume " + node + "'.");
+            LocalSystemd.reboot();
+            return ExitCode.OK;
+        }
+    }
+
+    /// Another node may fail while the groups move, so the last request must find the node both empty and spare.
+    private void drain(Nodes nodes, String node) throws InterruptedException {
+        long start = System.nanoTime();
+        Supplier<Duration> left = () -> Collections.max(List.of(Duration.ZERO,
+                connection.safeDrainTimeout().minusNanos(System.nanoTime() - start)));
+        var drain = new SafeDrain(nodes, node, terminal);
+        boolean moved;
+        do {
+            var operation = drain.begin(request -> request.setReason(reason).setForReboot(true), left.get());
+            moved = operation.isPresent();
+            operation.ifPresent(handle -> handle.await(left.get()));
+        } while (moved);
+    }
+
+    private void undoDrain(Nodes nodes, String node) {
+        try {
+            if (nodes.get(node).getStatus().getDrain().getUntilReboot()) {
+                nodes.resume(node, _ -> {});
+            }
+        } catch (FciException e) {
+            terminal.note("If the node stays drained, run 'fci resume " + node + "': " + e.getMessage());
+        }
+    }
+}
