@@ -56,7 +56,7 @@ public final class Agents {
             case ResourceKind.Ipv6Tunnel kind -> {
                 var tunnel = tunnel(spec, resource, kind);
                 yield new TunnelAgent(hands, claim, resource.name().value(), tunnel, new Connections(hands,
-                        claim, resource.name().value(), tunnel.address(), kind.resets(), surroundings), ending);
+                        claim, resource.name().value(), tunnel.address(), kind.resets(), surroundings), ending, clock);
             }
             case ResourceKind.NetworkName name -> new NetworkNameAgent();
             case Replicated _ -> surroundings.copies().role(claim, ending);

@@ -1,13 +1,18 @@
 package io.fci.resource;
 
+import io.fci.time.PausableClock;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.Tunnel;
+import java.time.Duration;
 import java.util.OptionalLong;
 
 /// An IPv6 address at the end of a tunnel, and the process that carries the tunnel's packets: neither is of use alone.
 final class TunnelAgent implements Agent {
+    private static final Duration EXIT_NOTICE = Duration.ofMillis(500);
+
+    private final PausableClock clock;
     private final Hands hands;
     private final GroupClaim claim;
     private final String resource;
@@ -16,7 +21,8 @@ final class TunnelAgent implements Agent {
     private final Ending ending;
 
     TunnelAgent(Hands hands, GroupClaim claim, String resource, Tunnel tunnel, Connections connections,
-            Ending ending) {
+            Ending ending, PausableClock clock) {
+        this.clock = clock;
         this.hands = hands;
         this.claim = claim;
         this.resource = resource;
@@ -28,7 +34,7 @@ final class TunnelAgent implements Agent {
     @Override
     public void start() throws AgentFailed, HandsRefused {
         ending.expect(hands.openTunnel(claim, resource, tunnel));
-        check();
+        requireTunnel();
         connections.endLast();
     }
 
@@ -45,7 +51,19 @@ final class TunnelAgent implements Agent {
     }
 
     @Override
-    public void check() throws AgentFailed, HandsRefused {
+    public void check() throws AgentFailed, HandsRefused, InterruptedException {
+        try {
+            requireTunnel();
+        } catch (AgentFailed e) {
+            // The kernel removes the interface with its process, before the guard can report the exit.
+            if (ending.await(EXIT_NOTICE, clock)) {
+                requireTunnel();
+            }
+            throw e;
+        }
+    }
+
+    private void requireTunnel() throws AgentFailed, HandsRefused {
         var how = ending.how();
         if (how.isPresent()) {
             throw new AgentFailed("the tunnel of " + tunnel.address().getHostAddress() + " is down: "

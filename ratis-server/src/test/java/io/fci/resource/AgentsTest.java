@@ -2,6 +2,7 @@ package io.fci.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpServer;
 import io.fci.core.state.GroupSpec;
@@ -39,6 +40,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -503,6 +505,20 @@ class AgentsTest {
         tunnel.start();
         hands.takeAway(SIX);
         assertThatThrownBy(tunnel::check).isInstanceOf(AgentFailed.class).hasMessageContaining("was not on this node");
+    }
+
+    @Test
+    void aTunnelNamesAnExitThatIsReportedAfterTheLossOfItsAddress() throws Exception {
+        var tunnel = agent(TUNNEL);
+        tunnel.start();
+        hands.takeAway(SIX);
+        var check = new FutureTask<>(() -> catchThrowable(tunnel::check));
+        var thread = Thread.ofPlatform().start(check);
+        while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+        hands.exit("orders", "six", 1);
+        assertThat(check.get()).hasMessageContaining("is down: ");
     }
 
     @Test
