@@ -15,9 +15,9 @@
         path: /run/reboot-required
       register: fci_reboot_required
 
-    - name: Reboot when the cluster can spare the node
+    - name: Reboot when the cluster can spare the node, and wait until it is healthy
       when: fci_reboot_required.stat.exists or fci_always_reboot | default(false) | bool
       ansible.builtin.reboot:
         reboot_command: /usr/bin/fci reboot --comment patching
-        test_command: /usr/bin/fci reboot --dry-run
+        test_command: /usr/bin/fci status --check
         reboot_timeout: 3600

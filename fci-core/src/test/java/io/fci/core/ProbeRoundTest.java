@@ -201,6 +201,17 @@ class ProbeRoundTest {
     }
 
     @Test
+    void aGroupThatFailsBesideASecondCopyStartsWhenThatExits() {
+        startProcess();
+        report(OLD, A, ACTIVE);
+        tell(OLD, new Command.Report.Failed("exit 1"));
+        tell(OLD, new Command.Report.Failed("exit 1"));
+        release(OLD);
+        report(OLD, A, List.of());
+        assertThat(state.groups().get(OLD).owner()).isPresent();
+    }
+
+    @Test
     void level4IgnoresASecondCopyOnTheOwner() {
         state = state.atLevel(4);
         startProcess();

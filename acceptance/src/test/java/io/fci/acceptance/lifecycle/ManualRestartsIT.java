@@ -44,10 +44,20 @@ class ManualRestartsIT {
             machines.install();
             machines.cluster();
             for (var server : SERVERS) {
-                machines.on("n1", "fci create " + server.group() + " --preferred n1 --process " + server.definition()).orFail();
+                machines.on("n1", "fci create " + server.group() + " --preferred n1 --process " + server.definition())
+                        .orFail();
             }
             assertThat(SERVERS).allSatisfy(server -> restart(machines, server));
+            startBesideCopy(machines);
         }
+    }
+
+    /// Nothing but FCI keeps this program from running twice on one node.
+    private static void startBesideCopy(DebianMachines machines) {
+        machines.on("n1", "fci create job --preferred n1 --ip 10.77.0.50/24 --process '/bin/sleep 86400'"
+                + " && fci resource offline job/process && systemd-run /bin/sleep 86400").orFail();
+        assertThat(machines.on("n1", "fci resource online job/process").err()).contains("outside of the group");
+        assertThat(machines.on("n1", "pgrep -cfx '/bin/sleep 86400'").out().strip()).isEqualTo("1");
     }
 
     /// Maintenance mode lets the administrator win the race with FCI's own restart, which is the dangerous order.

@@ -65,7 +65,8 @@ class RebootIT {
 
     private static void awaitSpare(DebianMachines machines) {
         for (var node : machines.nodes()) {
-            eventually(node + " could reboot", LIMIT, () -> machines.on(node, "fci reboot --dry-run"), ran -> ran.code() == 0);
+            eventually(node + " could reboot", LIMIT, () -> machines.on(node, "fci reboot --dry-run"),
+                    ran -> ran.code() == 0);
         }
     }
 
@@ -82,7 +83,8 @@ class RebootIT {
                         nodes -> !nodes.isEmpty());
                 assertThat(off).hasSize(1).isSubsetOf(waiting);
                 var node = off.getFirst();
-                eventually("health names " + node, LIMIT, () -> machines.on(DebianMachines.other(node), "fci status").out(),
+                eventually("health names " + node, LIMIT,
+                        () -> machines.on(DebianMachines.other(node), "fci status").out(),
                         status -> status.contains(node + " has not returned from 'fci reboot'"));
                 machines.powerOff(node);
                 machines.powerOn(node);

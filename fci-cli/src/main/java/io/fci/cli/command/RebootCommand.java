@@ -3,10 +3,13 @@ package io.fci.cli.command;
 import io.fci.cli.option.ConnectionOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Terminal;
+import io.fci.client.FciClient;
 import io.fci.client.FciException;
 import io.fci.client.Nodes;
+import io.fci.v1.DrainNodeRequest;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -14,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,6 +32,8 @@ import picocli.CommandLine.Option;
 public final class RebootCommand implements Callable<Integer> {
     /// The daemon ends the drain once a boot has removed this file.
     private static final Path PENDING = Path.of("/run/fci-reboot");
+    /// A drained node that the cluster needs again may be the cause of an outage, so it does not wait long.
+    private static final Duration RECHECK_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private final Terminal terminal;
@@ -57,7 +63,7 @@ public final class RebootCommand implements Callable<Integer> {
                 return ExitCode.PRECONDITION.number();
             }
             try (var client = connection.open(REQUEST_TIMEOUT)) {
-                return (dryRun ? check(client.nodes(), node.get()) : reboot(client.nodes(), node.get())).number();
+                return (dryRun ? check(client.nodes(), node.get()) : reboot(client, node.get())).number();
             }
         } catch (IOException e) {
             terminal.error("cannot reboot: " + e.getMessage());
@@ -72,42 +78,48 @@ public final class RebootCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private ExitCode reboot(Nodes nodes, String node) throws IOException, InterruptedException {
+    private ExitCode reboot(FciClient client, String node) throws IOException, InterruptedException {
         try (var pending = FileChannel.open(PENDING, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 var lock = pending.tryLock()) {
             if (lock == null) {
                 terminal.error("another 'fci reboot' is running on this machine");
                 return ExitCode.CONFLICT;
             }
-            // An earlier run may have begun the reboot, and then no other node must get its turn.
-            boolean wasDrained = nodes.get(node).getSpec().getDrained();
             try {
-                drain(nodes, node);
+                drain(client, node);
             } catch (FciException e) {
                 terminal.note("Not rebooting " + node + ".");
-                if (!wasDrained) {
-                    undoDrain(nodes, node);
+                // An earlier run may have begun the reboot, and then no other node must get its turn.
+                if (pending.size() == 0) {
+                    undoDrain(client.nodes(), node);
                 }
                 throw e;
             }
             terminal.line(node + " is drained and reboots now. If it does not, run 'fci resume " + node + "'.");
+            pending.write(StandardCharsets.UTF_8.encode("requested\n"));
             LocalSystemd.reboot();
             return ExitCode.OK;
         }
     }
 
     /// Another node may fail while the groups move, so the last request must find the node both empty and spare.
-    private void drain(Nodes nodes, String node) throws InterruptedException {
+    private void drain(FciClient client, String node) throws InterruptedException {
         long start = System.nanoTime();
         Supplier<Duration> left = () -> Collections.max(List.of(Duration.ZERO,
                 connection.safeDrainTimeout().minusNanos(System.nanoTime() - start)));
-        var drain = new SafeDrain(nodes, node, terminal);
-        boolean moved;
-        do {
-            var operation = drain.begin(request -> request.setReason(reason).setForReboot(true), left.get());
-            moved = operation.isPresent();
-            operation.ifPresent(handle -> handle.await(left.get()));
-        } while (moved);
+        var drain = new SafeDrain(client.nodes(), node, terminal);
+        Consumer<DrainNodeRequest.Builder> settings = request -> request.setReason(reason).setForReboot(true);
+        var operation = drain.begin(settings, left.get());
+        while (operation.isPresent()) {
+            operation.get().await(left.get());
+            for (var group : client.nodes().get(node).getStatus().getDrain().getMovedGroupsList()) {
+                var status = client.groups().get(group).getStatus();
+                if (!status.getOperation().isEmpty() && !status.getOwner().isEmpty()) {
+                    client.operations().handle(status.getOperation()).await(left.get());
+                }
+            }
+            operation = drain.begin(settings, Collections.min(List.of(left.get(), RECHECK_TIMEOUT)));
+        }
     }
 
     private void undoDrain(Nodes nodes, String node) {

@@ -9,6 +9,7 @@ import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
+import io.fci.core.state.PauseState;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
@@ -40,10 +41,18 @@ public final class DrainSafety {
 
     /// Nodes reboot one at a time even if the cluster could spare two, because the first may not return.
     public List<Message> rebootObstacles() {
+        var self = state.nodes().get(node);
+        if (!self.isUp() || Shutdown.isMarked(state, self)) {
+            // A node that has just restarted is about to resume itself, which would give another node the turn.
+            return List.of(MessageCode.NODE_IS.of(node, absence(self).orElseThrow()));
+        }
         var rebooting = others().filter(other -> other.pauseState().endsWithReboot())
                 .map(other -> MessageCode.NODE_IS.of(other.name(), MessageCode.IS_REBOOTING.of())).toList();
         var first = rebooting.isEmpty() ? obstacles() : rebooting;
-        return first.isEmpty() ? onlineGroups().flatMap(this::catchingUp).limit(MAX_OBSTACLES).toList() : first;
+        return first.isEmpty()
+                ? Stream.concat(notStarted(self), onlineGroups().flatMap(this::catchingUp)).limit(MAX_OBSTACLES)
+                        .toList()
+                : first;
     }
 
     /// Whether no wait can give the group another node.
@@ -103,12 +112,24 @@ public final class DrainSafety {
                         && Placement.afterOwnerLoss(state, group).contains(other)));
     }
 
-    /// A copy that has failed or is kept needs an operator, so it is not awaited.
+    /// The node may be the only one on which such a group works.
+    private Stream<Message> notStarted(Node self) {
+        return self.pauseState().paused().filter(PauseState.Paused::untilReboot).flatMap(PauseState.Paused::drain)
+                .stream()
+                .flatMap(drain -> drain.moved().stream()).flatMap(name -> state.group(name).stream())
+                .filter(group -> group.desired() == Group.Desired.ONLINE && !isImmovable(group)
+                        && !GroupStates.serves(group))
+                .map(group -> MessageCode.RUNS_NOWHERE_ELSE.of(group.name()));
+    }
+
+    /// A copy that is failed, blocked, impaired or kept needs an operator, so it is not awaited.
     private Stream<Message> catchingUp(Group group) {
         return present().filter(other -> group.spec().role().isPresent() && group.owner().isPresent()
                 && !group.replication().copy(other).isKept() && !isUpToDate(group, other)
+                && !CopyStates.isImpaired(state, group, other)
                 && ChildGroups.on(state, group, other).filter(child -> child.desired() == Group.Desired.ONLINE
-                        && GroupStates.of(child) != GroupState.FAILED).isPresent())
+                        && GroupStates.of(child) != GroupState.FAILED && GroupStates.of(child) != GroupState.BLOCKED)
+                        .isPresent())
                 .map(other -> MessageCode.COPY_IS_CATCHING_UP.of(group.name(), other));
     }
 

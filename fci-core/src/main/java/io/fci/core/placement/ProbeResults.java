@@ -152,6 +152,11 @@ public final class ProbeResults {
                         && ((ResourceKind.Process) spec.kind()).command().indexOf(Replicated.PROGRAM) != 0).isPresent();
     }
 
+    public static boolean isActiveOn(Group group, ResourceName resource, NodeName node) {
+        return group.probes().findingsOf(node).stream()
+                .anyMatch(finding -> finding.kind() == ProbeFinding.Kind.ACTIVE && finding.resource().equals(resource));
+    }
+
     public static boolean learnsListeners(Group group, ResourceName resource, NodeName node) {
         return isWatchedOn(group, resource, node) && group.resource(resource).phase() == ResourceState.Phase.ONLINE;
     }

@@ -111,6 +111,13 @@ public final class DrainRules {
     }
 
     private static void requireSafe(Turn turn, Command.DrainNode c) {
+        var voters = turn.state().voters();
+        if (c.condition() != Command.DrainNode.Condition.NONE && voters.contains(c.node())
+                && voters.size() == turn.state().majority() && turn.state().membership().wanted().isEmpty()) {
+            throw Refused.because(Refusal.Reason.WOULD_LOSE_QUORUM,
+                    "a cluster with fewer than three voters can spare none of them; add a node or a witness", "node",
+                    c.node().value());
+        }
         var safety = new DrainSafety(turn.state(), c.node());
         var obstacles = switch (c.condition()) {
             case NONE -> List.<Message>of();

@@ -6,6 +6,7 @@ import io.fci.core.command.Command;
 import io.fci.core.placement.Deadlines;
 import io.fci.core.placement.FailoverBudget;
 import io.fci.core.placement.Placement;
+import io.fci.core.placement.ProbeResults;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.EventCode;
@@ -156,6 +157,14 @@ public final class FailurePolicy {
             int used = Feature.RETRY_ON_OTHER_NODE.isIn(turn.state()) ? budget.limit() : budget.used().size();
             abandon(turn, group, resource, c, why, MessageCode.FAILOVERS_EXHAUSTED.of(used, budget.limit(),
                     Times.period(policy.periodMillis())));
+        } else if (target.isEmpty() && Feature.LISTENER_FINGERPRINTS.isIn(turn.state())
+                && ProbeResults.isActiveOn(group, c.resource(), owned.node())) {
+            // A blocked group starts as soon as the copy exits, whereas a failed one would wait for its next retry.
+            Moves.leave(turn,
+                    group.withResource(c.resource(),
+                            failedState(turn, resource, resource.attempt(), false, resource.restarts(), why)),
+                    owned, target, Kind.FAILOVER, Cause.RESOURCE_FAILED,
+                    MessageCode.FAILED_ON.of(c.resource(), c.node(), why));
         } else if (target.isEmpty()) {
             abandon(turn, group, resource, c, why,
                     MessageCode.NO_OTHER_ELIGIBLE_NODE.of(Verdicts.obstacles(turn.state(), group.name(), group.spec(),

@@ -36,7 +36,7 @@ public enum MessageCode {
     HAS_PASSED_OVER_COPY,
     /// Why a safe drain waits.
     REFUSE_NODE_NEEDED, QUORUM_NEEDS_NODE, VOTERS_ARE_CHANGING, IS_REBOOTING, DATA_NEEDS_NODE, COPY_IS_CATCHING_UP,
-    /// The same, for a group on every node.
+    /// The same, for a group on every node or one that the drain has moved.
     RUNS_NOWHERE_ELSE,
     /// Why a lease was suspended or has ended.
     LOSS_UNKNOWN, LOSS_NO_QUORUM, LOSS_MACHINE_PAUSED, LOSS_CLOCK_STOPPED, LOSS_NO_FIRST_LEASE,

@@ -94,9 +94,11 @@ public final class ProbeLoop implements AutoCloseable {
     /// A process has often exited because an administrator restarts it by hand. Blocks for a bounded time.
     ///
     /// @return why the resource must not start again now
-    public Optional<String> restartObstacle(GroupClaim claim, ResourceSpec resource) throws HandsRefused {
+    public Optional<String> restartObstacle(GroupClaim claim, ResourceSpec resource, boolean again)
+            throws HandsRefused {
         var group = journal.state().group(new GroupName(claim.group()))
                 .filter(its -> ProbeResults.isWatchedOn(its, resource.name(), self)
+                        && (again || ProbeResults.isActiveOn(its, resource.name(), self))
                         && its.spec().resources().contains(resource));
         return group.isEmpty()
                 ? Optional.empty()

@@ -11,6 +11,8 @@ import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.GuardProbes;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.MainProcess;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -22,6 +24,7 @@ import org.slf4j.LoggerFactory;
 /// Identifies the processes that this node runs, and finds copies of them outside FCI. Thread-safe.
 final class ProcessProber {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessProber.class);
+    private static final Duration CONFIRMATION_DELAY = Duration.ofMillis(100);
 
     private final NodeName self;
     private final GuardProbes guard;
@@ -63,14 +66,23 @@ final class ProcessProber {
     }
 
     /// Omits the processes without listeners, which may be about to exit.
-    SortedMap<ResourceName, List<String>> listeners(Round round) throws HandsRefused {
+    SortedMap<ResourceName, List<String>> listeners(Round round) throws HandsRefused, InterruptedException {
         var listeners = new TreeMap<ResourceName, List<String>>();
         var claim = ResourceProber.claim(round);
         for (var resource : round.watched()) {
             var name = resource.name();
             if (ProbeResults.learnsListeners(round.group(), name, self)) {
-                attempt(resource, () -> Optional.of(guard.identifyListeners(claim, name.value(), program(resource))))
-                        .filter(found -> !found.isEmpty()).ifPresent(found -> listeners.put(name, found));
+                Query<List<String>> query = () -> Optional
+                        .of(guard.identifyListeners(claim, name.value(), program(resource)));
+                var found = new ArrayList<>(attempt(resource, query).orElse(List.of()));
+                if (!round.group().probes().listenersOf(name).containsAll(found)) {
+                    // A resolver's queries look like listeners, and would cost a log entry in every round.
+                    Thread.sleep(CONFIRMATION_DELAY);
+                    found.retainAll(attempt(resource, query).orElse(List.of()));
+                }
+                if (!found.isEmpty()) {
+                    listeners.put(name, List.copyOf(found));
+                }
             }
         }
         return listeners;

@@ -91,8 +91,9 @@ final class ProcessSearch {
         var configured = new File(program.argv().getFirst()).getCanonicalPath();
         for (int pid : index().values().stream().flatMap(List::stream).sorted().toList()) {
             var match = own.contains(pid) ? Optional.<String>empty() : search.match(pid, fingerprints, configured);
-            // The units of groups run in that slice.
-            if (match.isPresent() && !read(pid, "cgroup").contains("/fci.slice/") && !isManaged(pid)) {
+            // The units of groups run in that slice. In a container, the path names another file.
+            if (match.isPresent() && !isInContainer(pid) && !read(pid, "cgroup").contains("/fci.slice/")
+                    && !isManaged(pid)) {
                 return Optional.of("runs " + match.get() + " outside of the group (process " + pid + ")");
             }
         }
@@ -233,6 +234,16 @@ final class ProcessSearch {
         try {
             return Files.isSameFile(process.resolve("root"), Path.of("/"))
                     && Files.isSameFile(process.resolve("ns/pid"), PROC.resolve("self/ns/pid"));
+        } catch (NoSuchFileException exited) {
+            return false;
+        }
+    }
+
+    /// Unlike a server that only calls `chroot`.
+    private static boolean isInContainer(int pid) throws IOException {
+        try {
+            return !Files.isSameFile(PROC.resolve(pid + "/ns/pid"), PROC.resolve("self/ns/pid"))
+                    && !Files.isSameFile(PROC.resolve(pid + "/root"), Path.of("/"));
         } catch (NoSuchFileException exited) {
             return false;
         }
