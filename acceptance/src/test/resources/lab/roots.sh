@@ -8,7 +8,7 @@ fetched() { # NAME MMDEBSTRAP-ARGUMENTS, with ARCHIVE where its path stands
   if [ ! -e "$archive" ]; then
     need mmdebstrap:mmdebstrap 1>&2
     mkdir -p "$roots"
-    mmdebstrap --quiet "${@/ARCHIVE/$archive.new.tar}" 1>&2
+    mmdebstrap --quiet "${@/ARCHIVE/$archive.new.tar}" 1>&2 || return
     mv "$archive.new.tar" "$archive"
   fi
   echo "$archive"
