@@ -36,10 +36,11 @@ class ManualRestartsIT {
     @Test
     @Tag("full")
     void noServerRunsTwice() {
-        try (var machines = DebianMachines.up(2)) {
+        try (var machines = DebianMachines.up()) {
             machines.installFromDebian(List.of("redis-server", "tftpd-hpa", "at", "python3", "memcached", "mosquitto",
                     "dnsmasq-base", "rsync", "vsftpd"), machines.nodes());
-            machines.onAll("systemctl disable --now redis-server tftpd-hpa atd nginx memcached mosquitto vsftpd"
+            var units = "redis-server tftpd-hpa atd nginx memcached mosquitto vsftpd";
+            machines.onAll("systemctl stop " + units + " && systemctl disable " + units
                     + " && touch /etc/rsyncd.conf && printf 'port 7001\\ndir /tmp\\n' > /etc/queue.conf");
             machines.install();
             machines.cluster();
@@ -71,7 +72,7 @@ class ManualRestartsIT {
                 () -> machines.on("n1", "fci status " + group).out().replaceAll("\\s+", " "),
                 text -> text.contains("outside of the group") && text.contains("blocked"));
         assertThat(cgroups(machines, "n1", server)).as(status).singleElement().asString().doesNotContain("fci.service");
-        assertThat(cgroups(machines, "n2", server)).as(status).isEmpty();
+        assertThat(List.of("n2", "n3")).as(status).allMatch(node -> cgroups(machines, node, server).isEmpty());
     }
 
     private static List<String> cgroups(DebianMachines machines, String node, Server server) {

@@ -51,6 +51,8 @@ class RebootIT {
         machines.install();
         machines.onAll("systemctl stop postgresql@15-main; cd /etc/postgresql/15/main && echo manual > start.conf"
                 + " && echo 'host all postgres 10.77.0.0/24 trust' >> pg_hba.conf");
+        // The machines' overlay file system cannot rename a directory of the shared image.
+        machines.onAll("cd /var/lib/postgresql/15 && mv main own && mv own main");
         machines.on("n1", "fci init --profile " + ServingCluster.PROFILE).orFail();
         for (var node : machines.nodes().subList(1, 3)) {
             var option = node.equals(DebianMachines.REMOTE) ? " --witness" : "";
