@@ -194,6 +194,11 @@ class InSyncSetPropertyTest {
             cluster.runFor(20_000);
             resume();
             cluster.runFor(20_000);
+            if (asynchronous) {
+                // A copy that a promotion has passed over keeps its data until an operator gives it up.
+                cluster.hosts.keySet().stream().filter(node -> cluster.db().replication().copy(node).isKept())
+                        .forEach(node -> cluster.apply(new Command.RebuildCopy(ToyCluster.DB, node)));
+            }
             cluster.runUntil("everything is online and up to date",
                     () -> cluster.isComplete(ToyCluster.DB) && cluster.isComplete(PROXY)
                             && cluster.state.groups().parents()
