@@ -18,6 +18,23 @@ interface DriverVerbs {
     record Report(boolean primary, String dataId, OptionalLong term, long offset, boolean connected,
             Map<String, Long> followers, CopyFacts facts) {}
 
+    /// [#status] throws this before its first report, if the server has to be killed and started differently.
+    final class RestartNeeded extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        final transient List<String> extraArguments;
+
+        RestartNeeded(String reason, List<String> extraArguments) {
+            super(reason);
+            this.extraArguments = extraArguments;
+        }
+    }
+
+    /// Whether the server overwrites its files when it exits in order, even if it has not loaded them.
+    default boolean savesAtExit() {
+        return false;
+    }
+
     /// The arguments that the server needs beyond the user's.
     default List<String> serverArguments() {
         return List.of();

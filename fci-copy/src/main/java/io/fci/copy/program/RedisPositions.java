@@ -75,6 +75,12 @@ final class RedisPositions {
         expected = Optional.empty();
     }
 
+    /// The server has written the data that it has loaded into the other kind of file, and has taken no write since.
+    synchronized void converted(Map<String, String> info, RedisSettings next) {
+        settings = next;
+        file = file.storing(file.loaded(info), RedisFiles.hasKeys(info), appendedEnd());
+    }
+
     /// @param owned the data is this group's. Until then the file stays as a former group has left it
     synchronized CopyPosition observe(Map<String, String> info, RedisSettings settings, boolean owned, long now) {
         var id = info.getOrDefault("master_replid", "");
@@ -117,6 +123,10 @@ final class RedisPositions {
             if (!savesAll || "0".equals(info.getOrDefault("aof_pending_bio_fsync", "0"))) {
                 recordAppended(savesAll, syncMillis, now);
             }
+        } else if (settings.appendFile().isEmpty() && file.appended().isPresent()) {
+            // The append-only file was disabled at run time, and falls behind from now on.
+            file = file.checkedAgainst(Optional.empty());
+            savesAll = true;
         } else if (isPrimary(info) && "0".equals(info.get("repl_backlog_active")) && !save.equals(lastSave)) {
             // Such a primary leaves its ID out of its snapshots.
             file = lastSave.isEmpty() ? file : file.storing(position, hasKeys, Optional.empty());

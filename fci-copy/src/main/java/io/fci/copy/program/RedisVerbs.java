@@ -43,6 +43,7 @@ final class RedisVerbs implements DriverVerbs {
     private Optional<RedisSettings> settings = Optional.empty();
     private long settingsAt;
     private final RedisBusyCheck busyCheck = new RedisBusyCheck(this::millis);
+    private Optional<RedisConversion> conversion = Optional.empty();
     private Optional<Path> unloadedDump = Optional.empty();
     private volatile Optional<Path> directory = Optional.empty();
     private volatile Optional<RedisCloneProgress> clone = Optional.empty();
@@ -58,6 +59,11 @@ final class RedisVerbs implements DriverVerbs {
                 RedisSettings.FIXED.stream().flatMap(each -> Stream.of("--" + each.getFirst(), each.getLast())),
                 Stream.of("--unixsocket", socket.toString(), "--replicaof", NOBODY.getFirst(), NOBODY.getLast()))
                 .toList();
+    }
+
+    @Override
+    public boolean savesAtExit() {
+        return true;
     }
 
     @Override
@@ -90,10 +96,21 @@ final class RedisVerbs implements DriverVerbs {
         var place = directory.orElseThrow();
         temporaryDump = Optional.of(place.resolve("temp-" + info.get("process_id") + ".rdb"));
         if (positions.isEmpty()) {
-            var loaded = new RedisPositions(place, group, !dataId.isEmpty() && current.isPersistent(), current);
+            if (conversion.isEmpty() && !line.startsWith("rebuilding ")) {
+                requireNewestData(info, current, place, line.split(" ", 2)[0]);
+            }
+            var loaded = new RedisPositions(place, group, hasData && (current.isPersistent() || conversion.isPresent()),
+                    current);
             unloadedDump = loaded.loadedOtherData ? new RedisFiles(redis).setUnloadedDumpAside() : Optional.empty();
             positions = Optional.of(loaded);
             busyCheck.watch(info.getOrDefault("process_id", "0"));
+        }
+        if (conversion.isPresent()) {
+            conversion.get().finish(info, millis());
+            conversion = Optional.empty();
+            settings = Optional.empty();
+            positions.get().converted(info, settings(info));
+            return report();
         }
         var position = positions.get().observe(info, current, !dataId.isEmpty(), millis());
         var former = dataId.isEmpty() && current.isPersistent()
@@ -102,6 +119,22 @@ final class RedisVerbs implements DriverVerbs {
         return new Report(RedisPositions.isPrimary(info), dataId, OptionalLong.of(position.term()), position.offset(),
                 "up".equals(info.get("master_link_status")), followers(info),
                 current.facts(info, former, unloadedDump.filter(Files::exists)));
+    }
+
+    /// @param writer the group that has last used the data
+    private void requireNewestData(Map<String, String> info, RedisSettings current, Path place, String writer)
+            throws IOException {
+        var needed = RedisConversion.needed(redis, current,
+                RedisPositionFile.parse(DurableFile.read(place.resolve(RedisPositionFile.NAME)), writer));
+        if (needed.isPresent()) {
+            if (RedisFiles.hasKeys(info)) {
+                // The decision rests on modification times, which a restore may have preserved.
+                new RedisFiles(redis).keepLoadedFiles();
+            }
+            conversion = needed;
+            settings = Optional.empty();
+            throw needed.get().restart();
+        }
     }
 
     private RedisSettings settings(Map<String, String> info) throws IOException {

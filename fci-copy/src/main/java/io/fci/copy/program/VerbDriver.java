@@ -35,7 +35,7 @@ public final class VerbDriver implements CopyDriver {
     private final CopyObservation seen;
     private final Runnable wake;
     private final List<String> command;
-    private final ServerProcess server;
+    private volatile ServerProcess server;
     private Optional<Running> running = Optional.empty();
     /// What the last verbs have achieved; empty if that is unknown.
     private Optional<CopyGoal.Task> achieved = Optional.empty();
@@ -107,7 +107,7 @@ public final class VerbDriver implements CopyDriver {
     }
 
     /// A server that is starting or being rebuilt need not answer.
-    private Optional<DriverVerbs.Report> status(long now) throws IOException, InterruptedException {
+    private Optional<DriverVerbs.Report> status(long now) throws IOException, InterruptedException, CopyFailure {
         try {
             var report = verbs.status();
             answered = true;
@@ -117,6 +117,13 @@ public final class VerbDriver implements CopyDriver {
             seen.former = report.facts().former();
             noteFaults(report.facts().faults(), now);
             return Optional.of(report);
+        } catch (DriverVerbs.RestartNeeded e) {
+            System.err.println("fci-copy: " + e.getMessage());
+            ServerProcess.kill(server.handle());
+            server.awaitExit();
+            server = new ServerProcess("its server",
+                    Stream.concat(command.stream(), e.extraArguments.stream()).toList(), Map.of(), wake);
+            return Optional.empty();
         } catch (ServerRefusal e) {
             noteFaults(Set.of(CopyFacts.Fault.REFUSES_FCI), now);
             seen.note = e.getMessage();
@@ -322,6 +329,11 @@ public final class VerbDriver implements CopyDriver {
     public void stop() throws InterruptedException {
         if (running.isPresent()) {
             running.get().job().cancel();
+        }
+        if (!answered && verbs.savesAtExit()) {
+            // It has taken no write yet, so it has nothing to save.
+            ServerProcess.kill(server.handle());
+            return;
         }
         if (answered && !seen.faults.contains(CopyFacts.Fault.REFUSES_FCI)) {
             try {

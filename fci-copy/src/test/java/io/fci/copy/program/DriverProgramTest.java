@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// FCI's side of the contract for driver programs in docs/replication.md, with the program `driver.sh`.
 @ServerTest
@@ -123,13 +124,17 @@ class DriverProgramTest {
         }
     }
 
-    @Test
-    void aPrimaryWithoutPersistenceIsDemotedBeforeItStops() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPrimaryWithoutPersistenceIsDemotedOnceBeforeItStops(boolean demotionHasBegun) throws Exception {
         put("durable.status", "durable no");
         var lead = group.lead(List.of());
         copy.order(new CopyGoal.Lead(lead.run(), lead.dataId(), lead.epoch(), lead.term(), List.of(),
                 new CopyGoal.WaitSet(lead.set().version(), List.of(), false, true), false));
         copy.await("is promoted", status -> status.primary().isPresent());
+        if (demotionHasBegun) {
+            orderAndHold(new CopyGoal.Seal(), "demote");
+        }
         copy.stop();
         assertThat(calls()).containsExactly("promote", "demote");
     }

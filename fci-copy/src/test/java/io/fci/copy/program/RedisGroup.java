@@ -66,12 +66,15 @@ final class RedisGroup extends CopyGroup {
     /// Leaves data that FCI has never seen on a stopped copy's disk.
     void createData(TestCopy copy, String key) throws Exception {
         // Without a goal, the driver leaves its server alone.
-        copy.start();
-        Await.until(copy + " answers", () -> attempt(copy, "PING").output().equals("PONG"));
+        awaitAnswer(copy.start());
         call(copy, "REPLICAOF", "NO", "ONE");
         put(copy, key);
         call(copy, "SAVE");
         copy.crash();
+    }
+
+    void awaitAnswer(TestCopy copy) throws Exception {
+        Await.until(copy + " answers", () -> attempt(copy, "PING").output().equals("PONG"));
     }
 
     /// Makes the copy the primary of a database with this key.

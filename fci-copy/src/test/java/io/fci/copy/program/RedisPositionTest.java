@@ -1,5 +1,6 @@
 package io.fci.copy.program;
 
+import static io.fci.copy.testing.DiskStep.Operation.RENAME;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A restarted Redis copy offers the position of the data that it has loaded.
 @ServerTest
@@ -71,16 +73,61 @@ class RedisPositionTest {
         assertThat(offer(n1.start())).isEqualTo(CopyPosition.UNKNOWN);
     }
 
-    @Test
-    void aSnapshotIsKeptIfTheServerRestartsWithANewAppendOnlyFile() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "save \"\""})
+    void enablingAppendOnlyWhileStoppedKeepsTheDataAndItsPosition(String otherChange) throws Exception {
         start(RedisGroup.Persistence.SNAPSHOTS);
-        n1.seal();
+        var before = offer(n1);
+        n1.stop();
+        group.set(n1, "appendonly yes", otherChange);
+        // Neither a stop before the first goal nor a crash during the rewrite may lose the snapshot.
+        group.awaitAnswer(n1.start());
+        n1.stop();
+        try (var rewrite = n1.hold(step -> step.is(RENAME, "temp-rewriteaof-bg-.*"))) {
+            n1.start().order(new CopyGoal.Seal());
+            rewrite.awaitHeld();
+            n1.crash();
+        }
+        assertRestartsWith(before, "1", "first", "second");
+    }
+
+    @Test
+    void theNewerKindOfFileIsLoadedAfterEachChangeOfAppendOnly() throws Exception {
+        group.use(RedisGroup.Persistence.APPEND_ONLY, n1);
+        group.set(n1, "save \"\"");
+        group.start(n1, "first");
+        group.attach(n2.start());
+        group.put(n1, "second");
+        var before = offer(n1);
+        n1.stop();
+        group.set(n1, "appendonly no", "save 3600 1");
+        assertRestartsWith(before, "0", "first", "second");
+        assertThat(group.dumpsSetAside(n1)).singleElement().asString().contains("first");
+
+        group.promote(n1.start());
+        group.put(n1, "third");
+        before = offer(n1);
         n1.stop();
         group.use(RedisGroup.Persistence.APPEND_ONLY, n1);
-        assertThat(offer(n1.start())).isEqualTo(CopyPosition.UNKNOWN);
-        assertThat(n1.status().details().facts().remarks()).contains("dump.rdb.before-fci");
-        n1.stop();
-        assertThat(group.dumpsSetAside(n1)).singleElement().asString().contains("second");
+        assertRestartsWith(before, "1", "first", "second", "third");
+    }
+
+    /// The second start loads the files that the first has written.
+    private void assertRestartsWith(CopyPosition position, String aofEnabled, String... keys) throws Exception {
+        for (int starts = 0; starts < 2; starts++) {
+            assertThat(offer(n1.start())).isEqualTo(position);
+            assertThat(group.keys(n1)).containsExactly(keys);
+            assertThat(group.info(n1, "aof_enabled")).isEqualTo(aofEnabled);
+            n1.stop();
+        }
+    }
+
+    @Test
+    void anAdoptionWithAppendOnlyLoadsTheSnapshot() throws Exception {
+        group.createData(n1, "earlier");
+        group.use(RedisGroup.Persistence.APPEND_ONLY, n1);
+        group.start(n1, "first");
+        assertThat(group.keys(n1)).containsExactly("earlier", "first");
     }
 
     @Test
