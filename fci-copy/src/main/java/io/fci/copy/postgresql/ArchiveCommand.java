@@ -22,6 +22,7 @@ final class ArchiveCommand {
     private final PgLayout layout;
     private final String archive;
     private final String restore;
+private final Duration timeout;
 
     enum Result {
         ARCHIVED,
@@ -46,6 +47,11 @@ final class ArchiveCommand {
     }
 
     ArchiveCommand(PgLayout layout) throws IOException, InterruptedException {
+        this(layout, TIMEOUT);
+    }
+
+    ArchiveCommand(PgLayout layout, Duration timeout) throws IOException, InterruptedException {
+        this.timeout = timeout;
         this.layout = layout;
         this.archive = layout.setting("archive_command");
         this.restore = layout.setting("restore_command");
@@ -116,7 +122,7 @@ final class ArchiveCommand {
         // An interrupt leaves the command running, because a kill could leave half a file in the archive.
         var ended = new Semaphore(0);
         var job = new BackgroundJob<>(() -> ToolRun.of(new ProcessBuilder("/bin/sh", "-c", line)
-                .directory(layout.data().toFile()), layout.environment(), TIMEOUT), ended::release);
+                .directory(layout.data().toFile()), layout.environment(), timeout), ended::release);
         ended.acquire();
         try {
             return job.result();

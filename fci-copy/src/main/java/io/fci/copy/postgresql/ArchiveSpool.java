@@ -102,7 +102,11 @@ final class ArchiveSpool {
     /// A former primary's backlog may exceed `wal_limit`. No other copy has all of it, so it stays until the server has
     /// used half of its reserve. The other half keeps a copied segment from displacing an older one.
     void trim() throws IOException {
-        long missing = reservedSegments() / 2 - freeSegments();
+        trim(freeSegments());
+    }
+
+    void trim(long freeSegments) throws IOException {
+        long missing = reservedSegments() / 2 - freeSegments;
         if (missing > 0) {
             discard(Math.min(missing, segments().size() - maxSegments()));
         }

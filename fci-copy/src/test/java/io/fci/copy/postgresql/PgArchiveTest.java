@@ -1,6 +1,7 @@
 package io.fci.copy.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fci.copy.driver.DurableFile;
 import io.fci.copy.testing.Await;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -260,5 +262,36 @@ class PgArchiveTest {
         writeSegments(1);
         var failing = n1.await("reports it", status -> status.details().facts().has(CopyFacts.Fault.ARCHIVE_FAILS));
         assertThat(failing.trouble()).isEmpty();
+    }
+
+    @Test
+    void aHangingCommandEndsWithItsTimeout() throws Exception {
+        group.createDatabase(n1);
+        configure(n1, false);
+        Files.createFile(hang);
+        var command = new ArchiveCommand(PgGroup.layout(n1), Duration.ofMillis(200));
+        assertThatThrownBy(() -> command.offerHistory("00000002.history", ""))
+                .isInstanceOf(ArchiveCommand.Unfinished.class).hasMessageContaining("00000002.history");
+        assertThat(PgGroup.layout(n1).data().resolve(ArchiveCommand.STAGE)).doesNotExist();
+    }
+
+    @Test
+    void aRewindNeitherWritesIntoTheSpoolNorInheritsATermOfItsOwn() throws Exception {
+        group.start(n1, n2);
+        var id = n1.dataId();
+        group.failOverAndDiverge(n2);
+        var data = PgGroup.layout(n1).data();
+        var source = PgGroup.layout(n2).data();
+        // Release 0.3.0 passes the ledger on unchanged, so it can return to the node that it names.
+        Files.writeString(source.resolve(ArchiveLedger.FILE), "group g\nled n1 2\n");
+        // A crash during an offer leaves a link to the spool, and the new primary may offer the same segment.
+        var spooled = Files.writeString(PgGroup.layout(n1).home().resolve("spooled"), "own");
+        Files.createLink(Files.createDirectory(data.resolve(ArchiveCommand.STAGE)).resolve("segment"), spooled);
+        Files.writeString(Files.createDirectory(source.resolve(ArchiveCommand.STAGE)).resolve("segment"), "other");
+        Installation.giveToUser(data);
+        n1.start().order(group.follow());
+        n1.awaitIdOtherThan(id);
+        assertThat(spooled).hasContent("own");
+        assertThat(data.resolve(ArchiveLedger.FILE)).hasContent("group g");
     }
 }

@@ -11,7 +11,8 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/// The newest installed PostgreSQL, and a small stopped database that the tests of this JVM copy.
+/// The PostgreSQL in `FCI_TEST_PG_BIN` or else the newest installed one, and a small stopped database that the tests of
+/// this JVM copy.
 final class PgTemplate {
     static final int SEGMENT_BYTES = 1 << 20;
     static final Path BIN = assertDoesNotThrow(PgTemplate::findPrograms);
@@ -21,6 +22,10 @@ final class PgTemplate {
     private PgTemplate() {}
 
     private static Path findPrograms() throws IOException {
+        var chosen = System.getenv("FCI_TEST_PG_BIN");
+        if (chosen != null) {
+            return Path.of(chosen);
+        }
         var debian = PgData.list(Path.of("/usr/lib/postgresql")).stream()
                 .filter(each -> each.getFileName().toString().matches("[0-9]{2}")).sorted(Comparator.reverseOrder())
                 .map(each -> each.resolve("bin"));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.copy.testing.Await;
 import io.fci.copy.testing.Installation;
+import io.fci.copy.testing.MountNamespace;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
 import io.fci.copy.wire.CopyWire;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +34,13 @@ class PgUserDataTest {
     private final PgGroup group = new PgGroup();
     private final TestCopy n1 = group.addCopy();
     private final TestCopy n2 = group.addCopy();
+
+    private final List<MountNamespace> namespaces = new ArrayList<>();
+
+    @AfterEach
+    void closeNamespaces() {
+        namespaces.forEach(MountNamespace::close);
+    }
 
     private static LayoutFacts facts(TestCopy copy, boolean source) throws IOException, InterruptedException {
         return CopyWire.layout(copy.checkLayout(source).require());
@@ -174,10 +183,19 @@ class PgUserDataTest {
         assertThat(n1.statuses()).noneMatch(status -> status.phase() == CopyReport.Phase.CLONING);
     }
 
-    @Test
-    void aPrimaryThatCrashesBeforeItsFirstCheckpointIsRewound() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPrimaryThatCrashesBeforeItsFirstCheckpointIsRewound(boolean hasTablespace) throws Exception {
         var n3 = group.addCopy();
+        var location = n1.directory.resolve("tablespace");
+        for (var copy : hasTablespace ? List.of(n1, n2, n3) : List.<TestCopy>of()) {
+            namespaces.add(new MountNamespace(copy));
+            namespaces.getLast().tmpfs(location, "8m");
+        }
         group.start(n1, n2, n3);
+        if (hasTablespace) {
+            group.psql(n1, "create tablespace more location '" + location + "'");
+        }
         var id = n2.dataId();
         Installation.run("kill", "-STOP",
                 group.sql(n2, "select pid from pg_stat_activity where backend_type = 'checkpointer'"));
