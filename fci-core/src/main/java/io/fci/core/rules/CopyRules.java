@@ -190,6 +190,9 @@ public final class CopyRules {
         if (policy.asynchronous()) {
             return MessageCode.COPY_ASYNCHRONOUS.of();
         }
+        if (CopyStates.awaitsRebuild(state, group, node)) {
+            return MessageCode.COPY_DISCARDED.of();
+        }
         return CopyStates.isDraining(state, node)
                 ? MessageCode.COPY_DRAINED.of()
                 : CopyStates.absence(state, group, node)

@@ -94,11 +94,14 @@ final class MemberRules {
                     replication.with(c.node(), copy.with(copy.standing().at(CopyStanding.Level.BEHIND)))));
             boolean runs = CopyStates.isIn(turn.state(), group, c.node(), CopyReport.Phase.STANDBY);
             CopyRules.event(turn, runs ? Event.Severity.WARNING : Event.Severity.INFO, EventCode.COPY_DROPPED, group,
-                    c.node(), MessageCode.COPY_DROPPED, dropReason(turn.state(), c.node(), runs));
+                    c.node(), MessageCode.COPY_DROPPED, dropReason(turn.state(), group, c.node(), runs));
         }
     }
 
-    private static Message dropReason(State state, NodeName node, boolean runs) {
+    private static Message dropReason(State state, Group group, NodeName node, boolean runs) {
+        if (CopyStates.awaitsRebuild(state, group, node)) {
+            return MessageCode.COPY_DISCARDED.of();
+        }
         if (runs) {
             return MessageCode.COPY_BEHIND.of(Times.period(CopyStanding.MAX_LAG_MILLIS));
         }

@@ -137,6 +137,14 @@ public final class CopyStates {
                 : Optional.of(MessageCode.COPY_STOPPED.of());
     }
 
+    /// Whether `fci rebuild` has given up the data with which the copy is a member.
+    public static boolean awaitsRebuild(State state, Group group, NodeName node) {
+        var copy = group.replication().copy(node);
+        return Feature.COPY_FACTS.isIn(state)
+                && copy.discard().filter(id -> id.equals(copy.dataId()) || id.equals(copy.standing().dataId()))
+                        .isPresent();
+    }
+
     public static boolean isDraining(State state, NodeName node) {
         return state.node(node).flatMap(each -> each.pauseState().draining()).isPresent();
     }

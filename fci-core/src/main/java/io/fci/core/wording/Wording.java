@@ -58,6 +58,7 @@ public final class Wording {
             case DATA_NEEDS_NODE -> "{0} needs {1} of its other copies to be up to date, and has {2}";
             case COPY_IS_CATCHING_UP -> "the copy of {0} on {1} has not caught up yet";
             case RUNS_NOWHERE_ELSE -> "{0} is online on no other available node";
+            case COPY_DISCARDED -> "its rebuild was requested";
             case COPY_STOPPED -> "it was not running as a standby";
             case COPY_DATA_REPLACED -> "its data was lost or had to be rebuilt";
             case COPY_DRAINED -> "its node was drained or shut down";

@@ -22,6 +22,7 @@ import io.fci.core.state.Replication;
 import io.fci.core.state.Sorted;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
+import io.fci.core.wording.Wording;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -250,6 +251,15 @@ class CopyRulesTest {
         cluster.awaitComplete();
         assertThat(cluster.apply(new Command.RebuildCopy(DB, B))).isInstanceOf(Outcome.Accepted.class);
         assertThat(refusal(cluster.apply(new Command.RebuildCopy(DB, C)))).contains("need 2 copies");
+    }
+
+    @Test
+    void aRequestedRebuildIsTheReasonForTheDrop() {
+        cluster.apply(new Command.RebuildCopy(DB, B));
+        assertThat(cluster.commits()).isTrue();
+        cluster.awaitComplete();
+        assertThat(cluster.state.events().values()).map(event -> Wording.of(event.message()))
+                .anyMatch(text -> text.contains("its rebuild was requested"));
     }
 
     @Test
