@@ -80,6 +80,12 @@ class UnitsIT {
             printf '[Timer]\\nOnCalendar=*:*:*\\nAccuracySec=1ms\\nPersistent=true\\n' > job.timer
             printf '[Path]\\nPathExists=/etc\\nUnit=job.service\\n' > inbox.path
             printf '[Socket]\\nListenStream=4242\\nService=idle@socket.service\\n' > port.socket
+            printf '[Slice]\\nIPAddressDeny=any\\nTasksMax=77\\nCPUWeight=5\\n' > batch.slice
+            printf '[Timer]\\nOnCalendar=*:*:0/3\\nAccuracySec=1ms\\n' > dump.timer
+            printf '[Unit]\\nOnSuccess=copy.service\\nOnFailure=app.service\\n' > dump.service
+            printf '[Service]\\nType=oneshot\\nExecStart=/bin/true\\n' >> dump.service
+            printf '[Unit]\\nOnSuccess=idle@last.service\\n' > copy.service
+            printf '[Service]\\nSlice=batch-night.slice\\nExecStart=/bin/sleep 4242\\n' >> copy.service
             systemctl daemon-reload
             """;
 
@@ -282,6 +288,21 @@ class UnitsIT {
         told("inbox", "runs job.service outside of the group");
         run("n3", "systemctl stop job");
         awaitJobOnlyOn(machines.owner("n1", "inbox"));
+    }
+
+    @Test
+    void theStepsOfAJobMoveWithItAndKeepTheLimitsOfTheirSlices() {
+        assertThat(machines.on("n1", "fci create dump --unit dump.timer --preferred n1").orFail().err())
+                .contains("OnFailure=app.service", "CPUWeight= of batch.slice").doesNotContain("OnSuccess");
+        awaitJobOnlyOn("n1");
+        assertThat(run("n1", "systemctl show -p ControlGroup,IPAddressDeny,TasksMax copy"))
+                .contains("/fci-dump.", "0.0.0.0/0", "TasksMax=77");
+        run("n1", "fci move dump n2");
+        assertThat(machines.on("n1", "systemctl is-active copy idle@last").out().lines())
+                .containsExactly("inactive", "inactive");
+        awaitJobOnlyOn("n2");
+        eventually("status has the warnings", LIMIT, () -> run("n1", "fci status dump"),
+                status -> status.contains("copy.service does not get CPUWeight="));
     }
 
     @Test

@@ -129,7 +129,7 @@ public final class CoreRandom {
 
     private EpochState epochState() {
         return new EpochState(maybe(() -> of(Takeover.values())), maybe(() -> of(StopReason.values())),
-                new TreeSet<>(some(this::resourceName)));
+new TreeSet<>(some(this::resourceName)), some(this::text));
     }
 
     private Command suspensionCommand() {
@@ -141,8 +141,8 @@ public final class CoreRandom {
             case 3 -> new Command.ReportSuspensionObstacle(nodeName(), natural(), groupName(), natural(),
                     maybe(() -> of(StopReason.values())));
             case 4 -> new Command.ReportWatchdogUnits(nodeName(), natural(), groupName(), natural(),
-                    new TreeSet<>(some(this::resourceName)));
-            case 5 -> new Command.ReportUnattended(nodeName(), natural(), of(LossReason.values()), text());
+                    new TreeSet<>(some(this::resourceName)), some(this::text));
+case 5 -> new Command.ReportUnattended(nodeName(), natural(), of(LossReason.values()), text());
             default -> new Command.ReportAttended(nodeName(), natural());
         };
     }

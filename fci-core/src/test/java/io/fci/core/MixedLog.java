@@ -222,9 +222,9 @@ public final class MixedLog {
         }
         if (random.nextInt(12) == 0) {
             return Optional.of(new Command.ReportWatchdogUnits(owner.node(), owner.incarnation(), group.name(),
-                    owner.epoch(), some(group.resources().keySet())));
-        }
-        var pending = group.resources().keySet().stream()
+                    owner.epoch(), some(group.resources().keySet()), maybe("a limit is lost").stream().toList()));
+}
+var pending = group.resources().keySet().stream()
                 .filter(name -> group.resource(name).phase() != ResourceState.Phase.ONLINE).toList();
         var startedBefore = pending.stream().skip(1).filter(_ -> random.nextInt(3) == 0)
                 .map(name -> new Command.StartedResource(name, group.resource(name).attempt(), 1, 2)).toList();

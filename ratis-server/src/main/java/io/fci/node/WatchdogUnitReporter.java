@@ -3,6 +3,7 @@ package io.fci.node;
 import io.fci.consensus.Journal;
 import io.fci.consensus.ReportSender;
 import io.fci.core.command.Command;
+import io.fci.core.state.EpochState;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -12,6 +13,7 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import io.fci.time.BackgroundTask;
+import io.fci.transport.guard.HandsRefused;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Tells the log which online units of this node have `WatchdogSec=`, so that status can name them: systemd keeps
-/// counting while a unit is frozen. Asks systemd once per start of a unit.
+/// counting while a unit is frozen. It adds the warnings about their files, and asks once per start of a unit.
 public final class WatchdogUnitReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchdogUnitReporter.class);
     /// Nothing depends on the report, so it stays out of the way of a failover.
@@ -33,6 +35,7 @@ public final class WatchdogUnitReporter implements AutoCloseable {
     private final NodeName self;
     private final Journal journal;
     private final Units units;
+private final Warnings warnings;
     private final Map<GroupName, List<Started>> reported = new HashMap<>();
     private final BackgroundTask task;
 
@@ -40,10 +43,15 @@ public final class WatchdogUnitReporter implements AutoCloseable {
         boolean hasWatchdog(String unit) throws IOException, InterruptedException;
     }
 
-    private record Started(long epoch, ResourceName resource, int attempt, String unit) {}
+    public interface Warnings {
+        List<String> of(List<String> units) throws HandsRefused;
+    }
+
+    private record Started(long epoch, ResourceName resource, int attempt, ResourceKind.SystemdUnit kind) {}
 
     /// @param fatal ends the process after an internal error
-    public WatchdogUnitReporter(NodeName self, Journal journal, Units units, Consumer<Throwable> fatal) {
+    public WatchdogUnitReporter(NodeName self, Journal journal, Units units, Warnings warnings, Consumer<Throwable> fatal) {
+this.warnings = warnings;
         this.self = self;
         this.journal = journal;
         this.units = units;
@@ -57,7 +65,7 @@ public final class WatchdogUnitReporter implements AutoCloseable {
             if (report(journal.state())) {
                 return BackgroundTask.UNTIL_WOKEN;
             }
-        } catch (IOException e) {
+        } catch (IOException | HandsRefused e) {
             LOG.debug("Units with a watchdog not reported: error={}", e.toString());
         }
         Thread.sleep(RETRY_DELAY);
@@ -65,7 +73,7 @@ public final class WatchdogUnitReporter implements AutoCloseable {
     }
 
     /// @return whether all reports were decided
-    private boolean report(State state) throws IOException, InterruptedException {
+    private boolean report(State state) throws IOException, HandsRefused, InterruptedException {
         if (!Feature.SUSPENSION.isIn(state)) {
             return true;
         }
@@ -83,18 +91,21 @@ public final class WatchdogUnitReporter implements AutoCloseable {
         return true;
     }
 
-    private boolean report(Group group, List<Started> started) throws IOException, InterruptedException {
+    private boolean report(Group group, List<Started> started) throws IOException, HandsRefused, InterruptedException {
         var names = new TreeSet<ResourceName>();
         for (var each : started) {
-            if (units.hasWatchdog(each.unit())) {
+            if (!each.kind().isTrigger() && units.hasWatchdog(each.kind().unit())) {
                 names.add(each.resource());
             }
         }
-        if (names.equals(group.epochState().watchdogUnits())) {
+        var texts = Feature.UNIT_WARNINGS.isIn(journal.state())
+? EpochState.bounded(warnings.of(started.stream().map(each -> each.kind().unit()).toList()))
+: List.<String>of();
+if (names.equals(group.epochState().watchdogUnits()) && texts.equals(group.epochState().unitWarnings())) {
             return true;
         }
         var owner = group.owner().orElseThrow();
-        var command = new Command.ReportWatchdogUnits(self, owner.incarnation(), group.name(), owner.epoch(), names);
+        var command = new Command.ReportWatchdogUnits(self, owner.incarnation(), group.name(), owner.epoch(), names, texts);
         return ReportSender.commit(journal, List.of(command)) != ReportSender.Result.UNDECIDED;
     }
 
@@ -102,9 +113,9 @@ public final class WatchdogUnitReporter implements AutoCloseable {
         long epoch = group.owner().orElseThrow().epoch();
         return group.inEffect().resources().stream().<Started>mapMulti((spec, out) -> {
             var state = group.resource(spec.name());
-            if (spec.kind() instanceof ResourceKind.SystemdUnit unit && !unit.isTrigger()
+            if (spec.kind() instanceof ResourceKind.SystemdUnit unit
                     && state.phase() == ResourceState.Phase.ONLINE) {
-                out.accept(new Started(epoch, spec.name(), state.attempt(), unit.unit()));
+                out.accept(new Started(epoch, spec.name(), state.attempt(), unit));
             }
         }).toList();
     }

@@ -108,16 +108,21 @@ final class ProcessAgent implements Agent {
 
     @Override
     public void start() throws AgentFailed, HandsRefused {
+        start(Map.of());
+    }
+
+    /// @param variables for this start only
+    void start(Map<String, String> variables) throws AgentFailed, HandsRefused {
         if (outlivesProcesses) {
             // A start that was interrupted may have done half of it.
             takeBack();
         }
-        finishStart(hands.spawn(claim, resource, mainProcess()));
+        finishStart(hands.spawn(claim, resource, mainProcess(variables)));
     }
 
     @Override
     public Optional<ResourceStart> prepareStart() {
-        return Optional.of(new ResourceStart.OfProcess(resource, mainProcess()));
+        return Optional.of(new ResourceStart.OfProcess(resource, mainProcess(Map.of())));
     }
 
     @Override
@@ -126,10 +131,10 @@ final class ProcessAgent implements Agent {
         check();
     }
 
-    private MainProcess mainProcess() {
+    private MainProcess mainProcess(Map<String, String> variables) {
         // Otherwise the stop command is part of the beginning, because it must also run after a kill.
         var stopCommand = outlivesProcesses ? List.<String>of() : ours(kind.stopCommand());
-        return program(kind.command()).withStopCommand(stopCommand);
+        return program(kind.command(), variables).withStopCommand(stopCommand);
     }
 
     private MainProcess program(List<String> command) {

@@ -3,6 +3,7 @@ package io.fci.resource;
 import io.fci.core.state.ResourceKind;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.Peer;
+import io.fci.transport.guard.UnitPlan;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +52,11 @@ public interface Surroundings {
     /// time.
     default Optional<Long> unitStopNanos(String unit) {
         return Optional.empty();
+    }
+
+    /// Waits for a bounded time.
+    default UnitPlan planUnit(String unit) throws HandsRefused {
+        return new UnitPlan(List.of());
     }
 
     default CopyControl copies() {

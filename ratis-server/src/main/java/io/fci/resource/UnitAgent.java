@@ -40,7 +40,7 @@ final class UnitAgent implements Agent {
     private final PackageUpgrades upgrades;
     private final RecentSuspensions suspensions;
     private final Surroundings surroundings;
-    private final Agent wrapper;
+    private final ProcessAgent wrapper;
     private final Set<HealthCheck> failingChecks = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean awaitsUpgrade = new AtomicBoolean();
     private volatile boolean started;
@@ -77,7 +77,7 @@ final class UnitAgent implements Agent {
     @Override
     public void start() throws AgentFailed, HandsRefused, InterruptedException {
         upgrades.await(unit);
-        wrapper.start();
+        wrapper.start(surroundings.planUnit(unit).environment());
         started = true;
     }
 

@@ -13,9 +13,11 @@ import io.fci.resource.CopyControl;
 import io.fci.resource.NodeProbePorts;
 import io.fci.resource.Surroundings;
 import io.fci.resource.systemd.UnitStates;
+import io.fci.transport.guard.GuardProbes;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.Peer;
+import io.fci.transport.guard.UnitPlan;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -27,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /// What is known of other machines: by this node's network, which is asked through the guard, and by what the members say.
 record Neighbours(Hands hands, MemberMachines members, Remembered clients,
         ClientNetworks networks, ClusterHosts hosts, EarlyProbes earlyProbes,
-        NodeProbePorts probePorts, CopyControl copies, UnitStates units) implements AddressProbe, Surroundings {
+        NodeProbePorts probePorts, CopyControl copies, UnitStates units, GuardProbes probes)
+ implements AddressProbe, Surroundings {
     private static final Logger LOG = LoggerFactory.getLogger(Neighbours.class);
 
     @Override
@@ -56,6 +59,22 @@ record Neighbours(Hands hands, MemberMachines members, Remembered clients,
     @Override
     public Optional<Long> unitStopNanos(String unit) {
         return units.stopNanos(unit);
+    }
+
+    @Override
+    public UnitPlan planUnit(String unit) throws HandsRefused {
+        return probes.planUnit(unit);
+    }
+
+    @Override
+    public List<String> unitWarnings(List<String> names) {
+        try {
+            return probes.unitWarnings(names);
+        } catch (HandsRefused e) {
+            // The owner reports them once the group runs.
+            LOG.debug("Could not read the unit files: units={} error={}", names, e.getMessage());
+            return List.of();
+        }
     }
 
     @Override

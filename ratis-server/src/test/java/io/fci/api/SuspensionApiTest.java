@@ -21,6 +21,7 @@ import io.fci.v1.WatchRequest;
 import io.fci.v1.WatchResponse;
 import io.fci.v1.WatchServiceGrpc;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -173,7 +174,7 @@ class SuspensionApiTest {
             api.call("CreateGroup", group("resources {id: 'db' systemd_unit {unit: 'db.service'}}"));
             var owner = owner(api);
             api.node.decide(new Command.ReportWatchdogUnits(owner.node(), owner.incarnation(), GROUP, owner.epoch(),
-                    new TreeSet<>(Set.of(new ResourceName("db")))));
+                    new TreeSet<>(Set.of(new ResourceName("db"))), List.of()));
 
             assertThat(suspension(api).getWatchdogResourcesList()).containsExactly("groups/g/resources/db");
         }

@@ -131,11 +131,12 @@ class MonitorSuspensionTest {
     @Test
     void aUnitWithAWatchdogIsReported() {
         try (var station = new Station();
-                var _ = new WatchdogUnitReporter(N1, station.journal, "web.service"::equals,
+                var _ = new WatchdogUnitReporter(N1, station.journal, "web.service"::equals, units -> units,
                         Throwable::printStackTrace)) {
             create(station.up(), new ResourceKind.SystemdUnit("web.service"));
             station.await("the report", () -> !station.group().epochState().watchdogUnits().isEmpty());
             assertThat(station.group().epochState().watchdogUnits()).containsExactly(new ResourceName("web"));
+assertThat(station.group().epochState().unitWarnings()).containsExactly("web.service");
         }
     }
 

@@ -708,10 +708,16 @@ return shutdown ? Optional.of(Feature.TYPED_NODE_STATUS) : Optional.empty();
 
     /// Replaces the group's [io.fci.core.state.EpochState#watchdogUnits]. Names that are no units of it are ignored.
     record ReportWatchdogUnits(NodeName node, long incarnation, GroupName group, long epoch,
-            SortedSet<ResourceName> units) implements OfInterruptions {
+            SortedSet<ResourceName> units, List<String> warnings) implements OfInterruptions {
         public ReportWatchdogUnits {
             units = Sorted.copyOf(units);
-        }
+warnings = List.copyOf(warnings);
+}
+
+@Override
+public Optional<Feature> needs() {
+return Optional.of(warnings.isEmpty() ? Feature.SUSPENSION : Feature.UNIT_WARNINGS);
+}
     }
 
     /// The leader has learnt from the node's guard that the node has no working daemon.

@@ -50,7 +50,7 @@ public final class InterruptionRules {
             }
             case Command.ReportWatchdogUnits c -> {
                 var group = owned(turn, c.node(), c.incarnation(), c.group(), c.epoch());
-                store(turn, group, group.epochState().withWatchdogUnits(units(group, c.units())));
+                store(turn, group, group.epochState().withUnits(units(group, c.units()), c.warnings()));
             }
             case Command.ReportUnattended c -> unattended(turn, node, c);
             case Command.ReportAttended c -> attended(turn, node, c);

@@ -1,5 +1,6 @@
 package io.fci.core.state;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
@@ -9,23 +10,32 @@ import java.util.SortedSet;
 /// @param obstacle why the owner's guard would stop the group at expiry although its [SuspensionTerms] allow a
 ///        suspension
 /// @param watchdogUnits units with `WatchdogSec=`, which systemd keeps counting during a suspension
+/// @param unitWarnings where its units behave differently on the owner than without FCI
 public record EpochState(Optional<Takeover> takeover, Optional<StopReason> obstacle,
-        SortedSet<ResourceName> watchdogUnits) {
-    public static final EpochState NONE = new EpochState(Optional.empty(), Optional.empty(), Sorted.emptySet());
+        SortedSet<ResourceName> watchdogUnits, List<String> unitWarnings) {
+public static final EpochState NONE = new EpochState(Optional.empty(), Optional.empty(), Sorted.emptySet(), List.of());
+private static final int MAX_WARNINGS = 4;
+private static final int MAX_WARNING_CHARACTERS = 500;
 
     public EpochState {
         watchdogUnits = Sorted.copyOf(watchdogUnits);
-    }
+unitWarnings = List.copyOf(unitWarnings);
+}
+
+public static List<String> bounded(List<String> warnings) {
+return warnings.stream().limit(MAX_WARNINGS)
+.map(text -> Message.text(text).within(MAX_WARNING_CHARACTERS).legacyText()).toList();
+}
 
     public EpochState withTakeover(Optional<Takeover> next) {
-        return new EpochState(next, obstacle, watchdogUnits);
+        return new EpochState(next, obstacle, watchdogUnits, unitWarnings);
     }
 
     public EpochState withObstacle(Optional<StopReason> next) {
-        return new EpochState(takeover, next, watchdogUnits);
+        return new EpochState(takeover, next, watchdogUnits, unitWarnings);
     }
 
-    public EpochState withWatchdogUnits(SortedSet<ResourceName> next) {
-        return new EpochState(takeover, obstacle, next);
+    public EpochState withUnits(SortedSet<ResourceName> next, List<String> warnings) {
+        return new EpochState(takeover, obstacle, next, bounded(warnings));
     }
 }

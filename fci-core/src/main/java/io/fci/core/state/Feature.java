@@ -177,7 +177,9 @@ public enum Feature {
     /// Probes also know a process by its executable and sockets, and an owner reports a second copy beside its own.
     LISTENER_FINGERPRINTS(5),
     /// A drain may be refused while the cluster needs the node, and may end with the node's next boot.
-    SAFE_DRAINS(5);
+    SAFE_DRAINS(5),
+    /// An owner reports the limits that its units lose, and the services that they start outside the group.
+    UNIT_WARNINGS(5);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -1,14 +1,17 @@
 package io.fci.guard.host;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// What systemd would refuse to start a unit for, as far as its files tell that: where they are, says systemd.unit(5). So it costs next to
 /// nothing, and can be asked all the time. Whatever only systemd itself knows, the start of a unit finds out.
@@ -26,9 +29,9 @@ public record UnitFiles(Path root) {
     private static final List<String> GENERATED = List.of("run/systemd/generator.early", "run/systemd/generator",
             "run/systemd/generator.late");
     private static final Pattern POSTGRESQL = Pattern.compile("postgresql@([^-]+)-(.+)\\.service");
-    private static final Pattern TRUE = Pattern.compile("1|yes|y|true|t|on", Pattern.CASE_INSENSITIVE);
+    static final Pattern TRUE = Pattern.compile("1|yes|y|true|t|on", Pattern.CASE_INSENSITIVE);
     private static final int MAX_INSTANCES = 3;
-    private static final int MAX_FILE_BYTES = 256 << 10;
+    private static final String OWN_DROP_IN = "zzz-fci.conf";
 
     /// Refuses a unit that is missing or masked, that systemd would start by itself, or that keeps no process running.
     /// For a timer, path or socket unit, the service that it starts is checked too.
@@ -136,7 +139,7 @@ public record UnitFiles(Path root) {
         return target(unit).orElse(unit);
     }
 
-    private Optional<String> target(String trigger) throws IOException {
+    Optional<String> target(String trigger) throws IOException {
         var target = switch (trigger.substring(stem(trigger).length())) {
             // With Accept=yes it starts a new instance of a template for each connection.
             case ".socket" -> TRUE.matcher(setting(trigger, "Socket", "Accept")).matches()
@@ -150,13 +153,12 @@ public record UnitFiles(Path root) {
         if (file.isEmpty() || Files.size(file.get()) == 0) {
             return Optional.empty();
         }
-        var named = target.orElseThrow().replace("%i", instance(trigger)).replace("%N", stem(trigger))
-                .replace("%p", stem(trigger).replaceFirst("@.*", ""));
+        var named = expand(target.orElseThrow(), trigger);
         return Optional.of(resolveAlias(named.isEmpty() ? stem(trigger) + ".service" : named));
     }
 
     /// An alias is a link to another unit in the search path. A link to a file elsewhere keeps its own name.
-    private String resolveAlias(String name) throws IOException {
+    String resolveAlias(String name) throws IOException {
         var link = find(name).filter(Files::isSymbolicLink);
         if (link.isEmpty()) {
             return name;
@@ -172,47 +174,83 @@ public record UnitFiles(Path root) {
     }
 
     /// The last value of a key in the unit file and its drop-ins; empty if it is not set.
-    private String setting(String unit, String section, String key) throws IOException {
-        var value = "";
-        for (var file : definition(unit)) {
-            var current = "";
-            for (var line : lines(file)) {
-                int equals = line.indexOf('=');
-                if (line.startsWith("[")) {
-                    current = line;
-                } else if (equals > 0 && line.substring(0, equals).strip().equals(key)
-                        && current.equals("[" + section + "]")) {
-                    value = line.substring(equals + 1).strip();
-                }
-            }
+    String setting(String unit, String section, String key) throws IOException {
+        return section(unit, section).last(key);
+    }
+
+    UnitSection section(String unit, String name) throws IOException {
+        return UnitSection.read(definition(unit), name);
+    }
+
+    /// The defaults of systemd itself.
+    UnitSection manager() throws IOException {
+        var files = dropIns(Stream.of("etc", "run", "usr/local/lib", "usr/lib").map(each -> each + "/systemd").toList(),
+                List.of("system.conf"));
+        files.addFirst(root.resolve("etc/systemd/system.conf"));
+        return UnitSection.read(files, "Manager");
+    }
+
+    /// Of the units and templates that have a file or drop-ins.
+    Set<String> names() throws IOException {
+        var names = new TreeSet<String>();
+        for (var directory : DIRECTORIES) {
+            list(root.resolve(directory), "*.{service,timer,path,socket,target,mount,scope,slice}{,.d}")
+                    .forEach(file -> names.add(file.getFileName().toString().replaceFirst("\\.d$", "")));
         }
-        return value;
+        return names;
+    }
+
+    /// All links by which one unit pulls in another.
+    List<Path> links() throws IOException {
+        return wantedIn(DIRECTORIES);
+    }
+
+    /// The services in the directories with this name, such as `web.service.wants`.
+    List<Path> links(String name) throws IOException {
+        var links = new ArrayList<Path>();
+        for (var directory : DIRECTORIES) {
+            links.addAll(list(root.resolve(directory).resolve(name), "*.service"));
+        }
+        return links;
+    }
+
+    /// Replaces the specifiers that depend only on the unit's name.
+    static String expand(String text, String unit) {
+        var prefix = stem(unit).replaceFirst("@.*", "");
+        return text.replace("%i", instance(unit)).replace("%n", unit).replace("%N", stem(unit)).replace("%p", prefix)
+                .replace("%j", prefix.substring(prefix.lastIndexOf('-') + 1));
     }
 
     /// The unit file and its drop-ins, in the order in which systemd applies them.
     private List<Path> definition(String unit) throws IOException {
+        var names = new ArrayList<>(unit.contains("@") ? List.of(unit, template(unit)) : List.of(unit));
+        var type = unit.substring(unit.lastIndexOf('.') + 1);
+        var prefix = stem(unit).replaceFirst("@.*", "");
+        for (int dash = prefix.lastIndexOf('-'); dash > 0; dash = prefix.lastIndexOf('-', dash - 1)) {
+            names.add(prefix.substring(0, dash + 1) + "." + type);
+        }
+        names.add(type);
+        var files = dropIns(DIRECTORIES, names);
+        files.removeIf(file -> file.endsWith(OWN_DROP_IN));
+        find(unit).ifPresent(files::addFirst);
+        return files;
+    }
+
+    private List<Path> dropIns(List<String> directories, List<String> names) throws IOException {
         var dropIns = new TreeMap<Path, Path>();
-        for (var directory : DIRECTORIES) {
-            for (var name : unit.contains("@") ? List.of(unit, template(unit)) : List.of(unit)) {
+        for (var directory : directories) {
+            for (var name : names) {
                 for (var file : list(root.resolve(directory).resolve(name + ".d"), "*.conf")) {
                     dropIns.putIfAbsent(file.getFileName(), file);
                 }
             }
         }
-        var files = new ArrayList<>(dropIns.values());
-        find(unit).ifPresent(files::addFirst);
-        return files;
+        return new ArrayList<>(dropIns.values());
     }
 
-    private static List<String> lines(Path file) throws IOException {
-        if (!Files.isRegularFile(file)) {
-            return List.of();
-        }
-        try (var in = Files.newInputStream(file)) {
-            var lines = new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8).lines().map(String::strip)
-                    .filter(line -> !line.startsWith("#") && !line.startsWith(";")).toList();
-            return String.join("\n", lines).replace("\\\n", " ").lines().toList();
-        }
+    /// Whether it is neither missing nor masked.
+    boolean canRun(String unit) {
+        return find(unit).filter(file -> file.toFile().length() > 0).isPresent();
     }
 
     private Optional<Path> find(String unit) {
@@ -242,16 +280,18 @@ public record UnitFiles(Path root) {
         var files = new ArrayList<Path>();
         try (var entries = Files.newDirectoryStream(directory, glob)) {
             entries.forEach(files::add);
-        }
+} catch (NoSuchFileException removed) {
+return List.of();
+}
         files.sort(null);
         return files;
     }
 
-    private static String stem(String unit) {
+    static String stem(String unit) {
         return unit.substring(0, Math.max(0, unit.lastIndexOf('.')));
     }
 
-    private static String instance(String unit) {
+    static String instance(String unit) {
         int at = stem(unit).indexOf('@');
         return at < 0 ? "" : stem(unit).substring(at + 1);
     }

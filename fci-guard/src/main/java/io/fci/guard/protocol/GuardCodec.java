@@ -168,7 +168,8 @@ public final class GuardCodec {
             case ProbeRequest.Run r -> spawn(out.tag(5).i32(r.command().limitMillis()), r.command().program());
             case ProbeRequest.IdentifyStorage r -> storage(out.tag(6), r.storage());
             case ProbeRequest.IdentifyUnit r -> out.tag(7).text(r.unit());
-            case ProbeRequest.FindLinkFault r -> out.tag(8).text(r.name());
+            case ProbeRequest.PlanUnit r -> out.tag(12).text(r.unit());
+case ProbeRequest.FindLinkFault r -> out.tag(8).text(r.name());
             case ProbeRequest.Ping r -> out.tag(9).text(r.literal()).i32(r.limitMillis());
         }
     }
@@ -200,7 +201,8 @@ public final class GuardCodec {
             case 9 -> new ProbeRequest.Ping(in.text(), in.i32());
             case 10 -> new ProbeRequest.IdentifyProcess(spawn(in));
             case 11 -> new ProbeRequest.IdentifyListeners(spawn(in));
-            default -> throw new WireException("unknown kind of probe");
+            case 12 -> new ProbeRequest.PlanUnit(in.text());
+default -> throw new WireException("unknown kind of probe");
         };
     }
 

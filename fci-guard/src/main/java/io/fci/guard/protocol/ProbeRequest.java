@@ -28,8 +28,12 @@ public sealed interface ProbeRequest {
     /// Which devices, image or share does the storage resolve to on this node?
     record IdentifyStorage(FindMount storage) implements ProbeRequest {}
 
-    /// Which unit is this an alias of?
+    /// Which services run for this unit, by their real names?
     record IdentifyUnit(String unit) implements ProbeRequest {}
+
+    /// How does the unit run under FCI? Each line is `service UNIT`, `setting UNIT KEY=VALUE` for its drop-in,
+    /// `lost UNIT LIMIT`, or `outside UNIT KEY=` for one that is started outside the group.
+    record PlanUnit(String unit) implements ProbeRequest {}
 
     /// Is the interface missing, down or without a carrier?
     record FindLinkFault(String name) implements ProbeRequest {}

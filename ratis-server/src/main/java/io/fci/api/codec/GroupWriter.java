@@ -123,12 +123,18 @@ public final class GroupWriter {
         return status(state, group, group.spec().resources())
                 .addAllObstacles(obstacles(state, group.name(), group.spec()))
                 .addAllSpecWarnings(warnings(group.spec()))
+.addAllSpecWarnings(unitWarnings(representative(state, group).epochState().unitWarnings()))
                 .setSuspension(SuspensionWriter.write(state, group)).build();
     }
 
     public static List<Notice> warnings(GroupSpec spec) {
         return InstanceWarnings.of(spec).stream()
                 .map(text -> Notice.newBuilder().setReason(InstanceWarnings.REASON).setMessage(text).build()).toList();
+    }
+
+    public static List<Notice> unitWarnings(List<String> texts) {
+        return texts.stream().map(text -> Notice.newBuilder().setReason("UNIT_DIFFERS").setMessage(text).build())
+                .toList();
     }
 
     /// These depend on every other group, so only a write or a validation computes them.

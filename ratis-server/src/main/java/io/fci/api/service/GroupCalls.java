@@ -62,6 +62,7 @@ import io.fci.v1.ValidateGroupRequest;
 import io.fci.v1.ValidateGroupResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -217,9 +218,10 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
             if (consensus.journal().state().group(name).isEmpty()) {
                 site.copies().requireLayouts(consensus.journal().state(), name, command.spec(), accepted);
             }
-            if (desired == Group.Desired.OFFLINE) {
-                warnings.set(site.wire().warnings(command.spec()));
-            }
+            warnings.set(new ArrayList<>(site.wire().unitWarnings(command.spec())));
+if (desired == Group.Desired.OFFLINE) {
+warnings.get().addAll(site.wire().warnings(command.spec()));
+}
             var lacks = site.nodes().lacks(consensus.journal().state(), name, command.spec());
             // Below that level nothing is checked after this request.
             boolean stored = command.spec().role().isPresent()

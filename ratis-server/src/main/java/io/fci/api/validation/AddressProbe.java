@@ -2,6 +2,7 @@ package io.fci.api.validation;
 
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.ResourceKind;
+import java.util.List;
 import java.util.Optional;
 
 /// Who has an address now, as the network of this node tells.
@@ -17,5 +18,10 @@ public interface AddressProbe {
     /// may have. Bounded in time, may block.
     default Optional<String> withoutInterface(GroupSpec spec, ResourceKind.Address address) {
         return Optional.empty();
+    }
+
+    /// What this node's files of these systemd units give reason to warn of. Bounded in time, may block.
+    default List<String> unitWarnings(List<String> units) {
+        return List.of();
     }
 }

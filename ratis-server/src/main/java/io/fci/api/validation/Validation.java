@@ -74,7 +74,8 @@ public final class Validation {
                 places(state, name, looked.spec(), response);
                 response.addAllSpecWarnings(GroupWriter.warnings(looked.spec()));
                 response.addAllSpecWarnings(GroupWriter.sharedProbePorts(state, name, group.getSpec(), List.of()));
-                response.addAllSpecWarnings(starts ? List.of() : site.wire().warnings(looked.spec()));
+                response.addAllSpecWarnings(site.wire().unitWarnings(looked.spec()));
+response.addAllSpecWarnings(starts ? List.of() : site.wire().warnings(looked.spec()));
             }
         }
         return response.addAllObjections(objections).build();

@@ -2,6 +2,7 @@ package io.fci.api.validation;
 
 import io.fci.api.call.Consensus;
 import io.fci.api.call.Statuses;
+import io.fci.api.codec.GroupWriter;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceSpec;
@@ -44,6 +45,12 @@ public final class WireCheck {
                 .setMessage("address " + conflict.ip() + " is in use on the network; the group will start only after"
                         + " its present holder has released it")
                 .build()).toList();
+    }
+
+    public List<Notice> unitWarnings(GroupSpec spec) {
+        return GroupWriter.unitWarnings(probe.unitWarnings(spec.resources().stream().map(ResourceSpec::kind)
+                .flatMap(kind -> kind instanceof ResourceKind.SystemdUnit(var unit) ? Stream.of(unit) : Stream.empty())
+                .toList()));
     }
 
     /// Addresses that are to be on interfaces which no possible node has, in words.

@@ -45,7 +45,8 @@ final class SuspensionCodec {
             }
             case Command.ReportWatchdogUnits c -> out.setReportWatchdogUnits(SuspensionProto.ReportWatchdogUnits
                     .newBuilder().setNode(c.node().value()).setIncarnation(c.incarnation()).setGroup(c.group().value())
-                    .setEpoch(c.epoch()).addAllUnits(c.units().stream().map(ResourceName::value).toList()));
+                    .setEpoch(c.epoch()).addAllUnits(c.units().stream().map(ResourceName::value).toList())
+.addAllWarnings(c.warnings()));
             case Command.ReportUnattended c -> out.setReportUnattended(SuspensionProto.ReportUnattended.newBuilder()
                     .setNode(c.node().value()).setIncarnation(c.incarnation()).setReason(encode(c.reason()))
                     .setDetail(c.detail()));
@@ -79,7 +80,8 @@ final class SuspensionCodec {
         at.known(in);
         return new Command.ReportWatchdogUnits(NODE.apply(in.getNode(), at.in("node")),
                 at.natural("incarnation", in.getIncarnation()), GROUP.apply(in.getGroup(), at.in("group")),
-                at.natural("epoch", in.getEpoch()), new TreeSet<>(at.list("units", in.getUnitsList(), RESOURCE)));
+                at.natural("epoch", in.getEpoch()), new TreeSet<>(at.list("units", in.getUnitsList(), RESOURCE)),
+in.getWarningsList());
     }
 
     static Command decode(SuspensionProto.ReportUnattended in, At at) {
@@ -120,7 +122,7 @@ final class SuspensionCodec {
         epoch.takeover().map(SpecCodec::encode).ifPresent(out::setTakeover);
         epoch.obstacle().map(StopReason::name).ifPresent(out::setObstacle);
         epoch.watchdogUnits().forEach(unit -> out.addWatchdogUnits(unit.value()));
-        return out.build();
+return out.addAllUnitWarnings(epoch.unitWarnings()).build();
     }
 
     static EpochState decode(SuspensionProto.EpochState in, At at) {
@@ -129,6 +131,7 @@ final class SuspensionCodec {
                 at.optional("takeover", in.hasTakeover(), in.getTakeover(),
                         (takeover, _) -> SpecCodec.decode(takeover, in.getTakeoverValue(), at)),
                 at.optional("obstacle", in.hasObstacle(), in.getObstacle(), STOP_REASON),
-                new TreeSet<>(at.list("watchdog_units", in.getWatchdogUnitsList(), RESOURCE)));
+                new TreeSet<>(at.list("watchdog_units", in.getWatchdogUnitsList(), RESOURCE)),
+in.getUnitWarningsList());
     }
 }

@@ -37,6 +37,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -168,10 +169,15 @@ final class ResourceProber {
             return Optional.of(UnitStates.describeCopy(unit));
         }
         // A job goes on after its timer has stopped.
-        var job = service.isTrigger()
-                ? guard.identifyUnit(unit).stream().filter(name -> name.endsWith(".service")).findFirst()
-                : Optional.<String>empty();
-        return job.isPresent() ? unit(round, resource, new ResourceKind.SystemdUnit(job.get())) : Optional.empty();
+        for (var job : service.isTrigger() ? new TreeSet<>(guard.identifyUnit(unit)) : Set.<String>of()) {
+            var found = job.endsWith(".service")
+                    ? unit(round, resource, new ResourceKind.SystemdUnit(job))
+                    : Optional.<String>empty();
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
     }
 
     /// Root reaches systemd through its private socket.

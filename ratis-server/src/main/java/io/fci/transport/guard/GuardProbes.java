@@ -4,6 +4,7 @@ import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsRequest;
 import io.fci.guard.protocol.ProbeRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +37,19 @@ public final class GuardProbes {
 
     public Set<String> identifyUnit(String unit) throws HandsRefused {
         return identities(() -> new ProbeRequest.IdentifyUnit(unit));
+    }
+
+    public UnitPlan planUnit(String unit) throws HandsRefused {
+        return new UnitPlan(find(() -> new ProbeRequest.PlanUnit(unit)).orElse("").lines().toList());
+    }
+
+    /// Where the group's units behave differently on this node than without FCI, or start others outside the group.
+    public List<String> unitWarnings(List<String> units) throws HandsRefused {
+        var lines = new ArrayList<String>();
+        for (var unit : units) {
+            lines.addAll(planUnit(unit).lines());
+        }
+        return new UnitPlan(lines).warnings();
     }
 
     private Set<String> identities(Supplier<ProbeRequest> request) throws HandsRefused {
