@@ -48,6 +48,8 @@ declare namespace Api {
     dependsOn?: { anyOf: string[] }[];
     checks?: HealthCheck[];
     ipAddress?: { address: string };
+    postgresql?: { cluster?: string; dataDirectory?: string };
+    replicated?: { driver: string[]; process: { command: string[] } };
     ipv6TunnelAddress?: { address?: string };
     networkName?: { fqdn: string };
     process?: { command: string[] };
@@ -102,6 +104,7 @@ declare namespace Api {
       requirementWarning?: string;
       copies?: Copy[];
       copySummary?: string;
+      specWarnings?: { reason: string; message: string }[];
     };
   }
   interface Copy {

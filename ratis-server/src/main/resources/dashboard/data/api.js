@@ -29,6 +29,8 @@ export function isRefusal(error, repeated) {
 /** @param {unknown} error */
 export function errorText(error) {
   if (error instanceof ApiError) return error.message;
+  // Each browser has its own words for a broken connection, and none of them helps.
+  if (error instanceof DOMException || error instanceof TypeError) return "The node did not answer.";
   return `The node did not answer (${error instanceof Error ? error.message : error}).`;
 }
 

@@ -1,8 +1,10 @@
 import { LOCAL_READ } from "../data/api.js";
 import { freshness } from "../data/health.js";
 import { stateVersion, useQuery } from "../data/query.js";
-import { capitalize, enumText, numberText } from "../format.js";
+import { current } from "../data/store.js";
+import { capitalize, enumText, numberText, shortName } from "../format.js";
 import { html } from "../html.js";
+import { href } from "../router.js";
 import { useEffect, useState } from "../vendor/hooks.js";
 import { Card, Icon, ObjectLink, stateLook } from "./basics.js";
 
@@ -15,6 +17,19 @@ function tone(state) {
   if (["STATE_FAILED", "STATE_NODE_DOWN"].includes(state)) return "bad";
   if (state === "STATE_STOPPED") return "idle";
   return ["STATE_KEPT", "STATE_EMPTY", "STATE_UNKNOWN"].includes(state) ? "warn" : "busy";
+}
+
+/** The copies on one node. @param {{copies: {group: Api.Group, copy: Api.Copy}[]}} props */
+export function CopyList({ copies }) {
+  const live = freshness(current()) === "live";
+  return html`<ul class="owned copies">${copies.map(({ group: { name, status }, copy }) => html`<li key=${name}>
+    <a href=${href(name)}>
+      <${Icon} tone=${live ? tone(copy.state) : "idle"} />
+      <strong>${shortName(name)}</strong>
+      <span class="muted">${copy.role ? enumText(copy.role) : "copy"}, ${stateLook(copy.state).text}</span>
+      ${live && html`<small>${copy.detail ?? status.copySummary}</small>`}
+    </a>
+  </li>`)}</ul>`;
 }
 
 /** @param {Api.Copy} [copy] */

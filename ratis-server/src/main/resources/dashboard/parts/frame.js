@@ -47,6 +47,18 @@ export function TopBar({ cluster: { session, connection }, verdict, path }) {
   </header>`;
 }
 
+/** Links to this view on the other nodes, which normally use the same port. @param {{cluster: Cluster}} props */
+function OtherNodes({ cluster: { nodes, header, session } }) {
+  const links = nodes.flatMap(({ name, spec: { clientAddress } }) => {
+    if (!clientAddress || name === header?.node) return [];
+    const url = new URL(location.href);
+    url.hostname = clientAddress.replace(/:\d+$/, "");
+    return html`${" "}<a href=${url.href}>${shortName(name)}</a>`;
+  });
+  const login = session?.login && html` (<code>fci dashboard</code> there prints a login link)`;
+  return links.length > 0 && html`Other nodes:${links}${login}`;
+}
+
 /** Says why the page is not live. @param {{cluster: Cluster, verdict: Verdict}} props */
 export function StaleBanner({ cluster, verdict }) {
   const { header, quorumAt, error } = cluster;
@@ -54,10 +66,11 @@ export function StaleBanner({ cluster, verdict }) {
   const age = quorumAt ? `This page shows the state of ${ageText(Date.now() - quorumAt)} ago.` : "This page may be out of date.";
   /** @type {Record<string, unknown>} */
   const texts = {
-    lost: html`${error} ${age} Reconnecting. If the node is down, <code>fci dashboard</code> opens another one.`,
+    lost: html`${error} ${age} Reconnecting. <${OtherNodes} cluster=${cluster} />`,
     "logged-out": html`${error && `${error}. `}Run <code>fci dashboard</code> for a new login link.`,
     "no-leader": `${node} is waiting for an election. ${age}`,
-    "no-quorum": `${node} cannot reach a majority of the voters, so it runs no groups. The other nodes are down, or continue without it. ${age}`,
+    "no-quorum": html`${node} cannot reach a majority of the voters, so it runs no groups.${" "}
+      The other nodes are down, or continue without it. ${age} <${OtherNodes} cluster=${cluster} />`,
     reloading: age,
     paused: age,
   };

@@ -5,7 +5,11 @@ import { html } from "../html.js";
 import { StateBadge } from "./basics.js";
 
 /** Omits arguments, which may contain secrets. @param {Api.Resource} resource @returns {[kind: string, detail: string]} */
-export function describeResource({ ipAddress, ipv6TunnelAddress, networkName, process, systemdUnit, ocf, fileSystem }) {
+export function describeResource({
+  ipAddress, ipv6TunnelAddress, networkName, process, systemdUnit, ocf, fileSystem, postgresql, replicated,
+}) {
+  if (postgresql) return ["PostgreSQL", postgresql.cluster ?? postgresql.dataDirectory ?? ""];
+  if (replicated) return [replicated.driver[0] === "redis" ? "Redis" : "Replicated", replicated.process.command[0]];
   if (ipAddress) return ["IP address", ipAddress.address];
   if (ipv6TunnelAddress) return ["Tunnel address", ipv6TunnelAddress.address ?? ""];
   if (networkName) return ["DNS name", networkName.fqdn];

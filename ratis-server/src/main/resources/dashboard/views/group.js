@@ -132,6 +132,8 @@ export function GroupView(props) {
       </p>`}
     </div>
     <${ProblemNotes} problems=${problems} />
+    ${status.specWarnings?.filter(({ reason }) => reason === "UNIT_DIFFERS")
+      .map(({ message }) => html`<${Note} tone="idle">${message}<//>`)}
     ${status.maintenance && html`<${Note} tone="warn">Health monitoring is suspended${holdText(status.maintenance)}<//>`}
     <section class="card" id="summary"><${Facts} facts=${{
       Owner: html`<${Hosts} group=${group} />`,

@@ -16,6 +16,18 @@ export function groupHosts({ status: { owner, copies = [] } }) {
   return copies.filter(({ role, state }) => !role && state === "STATE_ONLINE").map(({ node }) => node);
 }
 
+/** @param {Api.Group} group @returns {Api.Copy[]} the copies on other nodes than its hosts */
+function otherCopies(group) {
+  const hosts = groupHosts(group);
+  return (group.status.copies ?? []).filter(({ node }) => !hosts.includes(node));
+}
+
+/** @param {Api.Group[]} groups @param {string} node @returns {{group: Api.Group, copy: Api.Copy}[]} */
+export function copiesOn(groups, node) {
+  return groups.filter(({ status }) => status.copies).flatMap((group) =>
+    otherCopies(group).filter((copy) => copy.node === node).map((copy) => ({ group, copy })));
+}
+
 /** @param {{group: Api.Group}} props */
 export function Hosts({ group }) {
   const hosts = groupHosts(group);

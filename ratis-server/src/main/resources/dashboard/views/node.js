@@ -5,10 +5,11 @@ import { eventObject } from "../data/history.js";
 import { holdText, shortName } from "../format.js";
 import { html } from "../html.js";
 import { Age, Card, Facts, Note, StateBadge } from "../parts/basics.js";
+import { CopyList } from "../parts/copies.js";
 import { EventList } from "../parts/events.js";
 import { ProblemNotes } from "../parts/problems.js";
 import { href } from "../router.js";
-import { GroupTable, groupHosts } from "./groups.js";
+import { GroupTable, copiesOn, groupHosts } from "./groups.js";
 import { NodeTags, drainText } from "./overview.js";
 
 const MAX_EVENTS = 8;
@@ -18,6 +19,7 @@ export function NodeView({ node, cluster, query }) {
   const { spec, status } = node;
   const name = shortName(node.name);
   const problems = freshness(cluster) === "live" ? problemsOf(cluster.health, node.name) : [];
+  const copies = copiesOn(cluster.groups, node.name);
   const concerns = status.concerns?.filter((concern) => !problems.some(({ message }) => message.endsWith(concern)));
   return html`
     <div class="heading">
@@ -44,6 +46,7 @@ export function NodeView({ node, cluster, query }) {
       <${GroupTable} groups=${cluster.groups.filter((group) => groupHosts(group).includes(node.name))}
         query=${query} empty="${name} owns no groups." />
     <//>
+    ${copies.length > 0 && html`<${Card} id="copies" title="Copies"><${CopyList} copies=${copies} /><//>`}
     <${Card} title="Recent events" aside=${html`<a href=${href("timeline", { object: node.name })}>Timeline</a>`}>
       <${EventList} events=${cluster.events.filter((event) => eventObject(event) === node.name).slice(0, MAX_EVENTS)} />
     <//>`;

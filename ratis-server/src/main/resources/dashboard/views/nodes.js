@@ -14,11 +14,12 @@ export function NodeListView({ cluster: { nodes, groups, header, connection } })
   const listed = data?.nodes ?? [];
   const versions = new Map(listed.map(({ name, status }) => [name, status.version]));
   const owned = Map.groupBy(groups, ({ status }) => status.owner);
+  const copies = Map.groupBy(groups.flatMap(({ status }) => status.copies ?? []), ({ node }) => node);
   return html`
     <div class="heading"><h1>Nodes</h1><p>${count(nodes.length, "node")}</p></div>
     <section class="card"><table class="groups">
       <thead><tr>
-        <th>Node</th><th>State</th><th>Version</th><th>Groups</th><th class="wide">Address</th>
+        <th>Node</th><th>State</th><th>Version</th><th>Groups</th><th>Copies</th><th class="wide">Address</th>
         <th class="wide">State changed</th>
       </tr></thead>
       <tbody>
@@ -27,6 +28,7 @@ export function NodeListView({ cluster: { nodes, groups, header, connection } })
           <td><${StateBadge} state=${node.status.state} /></td>
           <td>${versions.get(node.name) ?? html`<span class="muted">unknown</span>`}</td>
           <td>${owned.get(node.name)?.length ?? 0}</td>
+          <td>${copies.get(node.name)?.length ?? 0}</td>
           <td class="wide">${node.spec.clientAddress}</td>
           <td class="wide muted"><${Age} time=${node.status.since} /></td>
         </tr>`)}

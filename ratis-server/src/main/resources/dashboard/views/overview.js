@@ -5,11 +5,12 @@ import { foldIncidents } from "../data/history.js";
 import { count, numberText, shortName } from "../format.js";
 import { html } from "../html.js";
 import { Age, Card, ChangeSummary, Facts, Icon, ObjectLink, StateBadge, paginate, stateLook } from "../parts/basics.js";
+import { CopyList } from "../parts/copies.js";
 import { EventList } from "../parts/events.js";
 import { ProblemList } from "../parts/problems.js";
 import { href } from "../router.js";
 import { useMemo } from "../vendor/hooks.js";
-import { groupAddresses, groupHosts } from "./groups.js";
+import { copiesOn, groupAddresses, groupHosts } from "./groups.js";
 
 /** @typedef {import("../app.js").ViewProps} ViewProps */
 
@@ -65,11 +66,17 @@ function Attention({ cluster, query }) {
   <//>`;
 }
 
+/** A group may have a standby copy, and still lack the quorum for a failover. @param {Api.Group} group */
+function standbyText({ status: { owner, standbyNodes } }) {
+  if (!owner) return "every node";
+  return standbyNodes?.length ? `standby ${shortName(standbyNodes[0])}` : "cannot fail over";
+}
+
 /** @param {{group: Api.Group}} props */
 function GroupRow({ group }) {
   const { name, status } = group;
   const { tone, text } = stateLook(status.state);
-  const standby = status.standbyNodes?.length ? `standby ${shortName(status.standbyNodes[0])}` : "no standby";
+  const standby = standbyText(group);
   const change = status.lastChange;
   const held = status.maintenance && html`${" "}<span class="tag warn">maintenance</span>`;
   return html`<li><a href=${href(name)}>
@@ -112,12 +119,17 @@ export function NodeTags({ node, leader }) {
   return html`${tags.map((tag) => tag && html`<span class="tag">${tag}</span>`)}${holds.map((tag) => tag && html`<span class="tag warn">${tag}</span>`)}`;
 }
 
-/** @param {{node: Api.Node, groups: Api.Group[], leader?: string}} props */
-function NodeCard({ node, groups, leader }) {
+/** @param {{node: Api.Node, groups: Api.Group[], all: Api.Group[], leader?: string}} props */
+function NodeCard({ node, groups, all, leader }) {
+  const copies = copiesOn(all, node.name).filter(({ group }) => group.status.state !== "STATE_OFFLINE");
   const name = shortName(node.name);
   return html`<section class="card node ${isUp(node) ? "" : "down"}" data-node=${name}>
     <header><h3><${ObjectLink} name=${node.name} /></h3><${NodeTags} node=${node} leader=${leader} /><${StateBadge} state=${node.status.state} /></header>
-    ${node.status.downReason && groups.length === 0 ? html`<p class="empty">Went down <${Age} time=${node.status.since} /></p>` : html`<${OwnedGroups} groups=${groups} owner=${name} />`}
+    ${node.status.downReason && groups.length === 0
+      ? html`<p class="empty">Went down <${Age} time=${node.status.since} /></p>`
+      : (groups.length > 0 || copies.length === 0) && html`<${OwnedGroups} groups=${groups} owner=${name} />`}
+    ${copies.length > 0 && html`<${CopyList} copies=${copies.slice(0, MAX_GROUPS_PER_NODE)} />`}
+    ${copies.length > MAX_GROUPS_PER_NODE && html`<a class="more" href=${href(node.name)}>All copies</a>`}
     <footer>
       ${isUp(node) && html`<a href=${href("what-if", { kill: name })}>What if it fails?</a>`}
       <${ActionButton} action=${drainOrResume(node)} />
@@ -135,7 +147,8 @@ export function Overview(props) {
     <${Attention} ...${props} />
     <h2 class="hidden">Nodes and their groups</h2>
     <div class="nodes">
-      ${nodes.map((node) => html`<${NodeCard} key=${node.name} node=${node} groups=${owned.get(node.name) ?? []} leader=${header?.leader} />`)}
+      ${nodes.map((node) => html`<${NodeCard} key=${node.name} node=${node} groups=${owned.get(node.name) ?? []}
+        all=${groups} leader=${header?.leader} />`)}
       ${unowned && html`<section class="card node unowned"><header><h3>No owner</h3></header><${OwnedGroups} groups=${unowned} owner="-" /></section>`}
     </div>
     ${connection !== "loading" && html`<${Card} title="Recent events" aside=${html`<a href=${href("timeline")}>Timeline</a>`}>

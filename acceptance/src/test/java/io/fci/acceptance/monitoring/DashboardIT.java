@@ -299,7 +299,8 @@ class DashboardIT {
     }
 
     private static void isStale(String why) {
-        browser.await("#stale", why);
+        browser.await("#stale", why, "Other nodes: n1 n2");
+        assertThat(browser.count("#stale a[href*='//10.77.0.11:']")).isOne();
         browser.await("h1", why);
         browser.await("[data-node=n3]", "Was up");
         assertThat(browser.script("return document.title")).asString().startsWith(why);
