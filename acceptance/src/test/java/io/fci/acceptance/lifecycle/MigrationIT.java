@@ -1,5 +1,6 @@
 package io.fci.acceptance.lifecycle;
 
+import static io.fci.acceptance.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.acceptance.DebianMachines;
@@ -37,7 +38,8 @@ class MigrationIT {
         OLD.forEach(node -> CLUSTER.on(node, "fci migrate --ca-key /packages/ca.key").orFail());
         CLUSTER.await("all nodes are enrolled", view -> view.enrolled().containsAll(OLD));
 
-        List.of("n4", "n5").forEach(CLUSTER::join);
+        CLUSTER.join("n4");
+        joinWitnessWhoseCertificateExpiresSoon();
         CLUSTER.fci("node promote n4 n5").orFail();
         assertThat(CLUSTER.awaitHealthy(CLUSTER.machines().nodes()).incarnations()).containsAllEntriesOf(incarnations);
         CLUSTER.client().assertNoOutageSince(mark);
@@ -48,13 +50,25 @@ class MigrationIT {
         CLUSTER.client().awaitFailover(mark);
     }
 
-    private static void setUpByHand(String node) {
+    private static void joinWitnessWhoseCertificateExpiresSoon() {
+        issueCertificate("n5", 20);
+        CLUSTER.install("n5");
+        CLUSTER.join("n5", "n5 --witness", "--witness --certificate /packages/n5.pem --key /packages/n5.key");
+        eventually("a host renews it", ServingCluster.LIMIT, () -> CLUSTER.on("n5", "journalctl -u fci").out(),
+                log -> log.contains("Renewed the TLS certificate"));
+    }
+
+    private static void issueCertificate(String node, int days) {
         inPackages("""
                 openssl req %2$s -subj /CN=%1$s -keyout %1$s.key -out %1$s.csr
                 printf 'subjectAltName=IP:%3$s\\nextendedKeyUsage=serverAuth,clientAuth\\n' > %1$s.ext
-                openssl x509 -req -in %1$s.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days 365 \
+                openssl x509 -req -in %1$s.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days %4$s \
                   -extfile %1$s.ext -out %1$s.pem
-                """.formatted(node, NEW_KEY, DebianMachines.address(node)));
+                """.formatted(node, NEW_KEY, DebianMachines.address(node), days));
+    }
+
+    private static void setUpByHand(String node) {
+        issueCertificate(node, 365);
         inPackages("openssl req " + NEW_KEY + " -subj /CN=admin -keyout client.key | openssl x509 -req -CA ca.pem"
                 + " -CAkey ca.key -CAcreateserial -days 365 -out client.pem");
         var nodes = OLD.stream().map(each -> each + ": " + DebianMachines.address(each))

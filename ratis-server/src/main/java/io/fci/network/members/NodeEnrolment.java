@@ -10,6 +10,7 @@ import io.fci.core.state.Node;
 import io.fci.core.state.NodeKeys;
 import io.fci.transport.PeerNetwork;
 import io.fci.transport.tls.Credentials;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -74,9 +75,17 @@ final class NodeEnrolment implements Runnable {
         // has moved to an external CA.
         boolean pinned = config.security().tls().flatMap(NodeConfig.Tls::caKey).isPresent() || self.keys()
                 .filter(keys -> keys.pinned() && (self.witness() || keys.tlsFingerprint().equals(tlsKey))).isPresent();
+        pinned |= self.witness() && hostsCanRenew(config);
         var addresses = config.addresses().stream().map(config.ports()::at).toList();
         return new Command.EnrolNode(config.node(), new NodeKeys(tlsKey, pinned && !tlsKey.isEmpty(), guard),
                 addresses.getFirst(), addresses.stream().skip(1).findFirst());
+    }
+
+    /// A witness follows the hosts once all of them have imported the CA, if it may replace its certificate.
+    private boolean hostsCanRenew(NodeConfig config) {
+        return config.security().tls().filter(files -> Files.isWritable(files.certificate().getParent())).isPresent()
+                && journal.state().nodes().values().stream()
+                        .allMatch(node -> node.witness() || node.keys().filter(NodeKeys::pinned).isPresent());
     }
 
     private static boolean isLogged(Command.EnrolNode wanted, Node self) {
