@@ -3,6 +3,7 @@ package io.fci.cli.command;
 import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
+import io.fci.cli.output.Output.Format;
 import io.fci.cli.output.ShortLived;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.Terminal;
@@ -45,8 +46,12 @@ public final class OnlineCommand implements Callable<Integer> {
                             .setRequestId(options.requestId())
                             .setValidateOnly(options.dryRun()));
             var ended = options.follow(client, handle, terminal);
-            OperationResult.show(ended, terminal, options.format(), () -> sentence(ended));
-            return options.waits() ? ShortLived.exit(client.groups().get(group), terminal) : ExitCode.OK.number();
+            int code = options.waits() ? ShortLived.exit(client.groups().get(group), terminal) : ExitCode.OK.number();
+            // Scripts get the operation in either case.
+            if (code == ExitCode.OK.number() || options.format() != Format.TABLE) {
+                OperationResult.show(ended, terminal, options.format(), () -> sentence(ended));
+            }
+            return code;
         }
     }
 

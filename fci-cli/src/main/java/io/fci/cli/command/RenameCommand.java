@@ -4,6 +4,7 @@ import io.fci.cli.option.ConnectionOptions;
 import io.fci.cli.option.RequestOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.ShortNames;
+import io.fci.cli.output.SpecWarnings;
 import io.fci.cli.output.Terminal;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -36,8 +37,9 @@ public final class RenameCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (var client = connection.open()) {
-            client.groups().rename(group, r -> r.setNewName(name)
+            var renamed = client.groups().rename(group, r -> r.setNewName(name)
                     .setRequestId(request.requestId()).setValidateOnly(request.dryRun()));
+            SpecWarnings.print(terminal, name, renamed.getStatus().getSpecWarningsList());
         }
         terminal.line(request.dryRun()
                 ? "The request is valid. Nothing was changed."

@@ -54,6 +54,7 @@ import io.fci.v1.RebuildCopyRequest;
 import io.fci.v1.RebuildCopyResponse;
 import io.fci.v1.RenameGroupRequest;
 import io.fci.v1.RenameGroupResponse;
+import io.fci.v1.Resource;
 import io.fci.v1.TakeGroupOfflineRequest;
 import io.fci.v1.TakeGroupOfflineResponse;
 import io.fci.v1.UpdateGroupRequest;
@@ -219,9 +220,9 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
                 site.copies().requireLayouts(consensus.journal().state(), name, command.spec(), accepted);
             }
             warnings.set(new ArrayList<>(site.wire().unitWarnings(command.spec())));
-if (desired == Group.Desired.OFFLINE) {
-warnings.get().addAll(site.wire().warnings(command.spec()));
-}
+            if (desired == Group.Desired.OFFLINE) {
+                warnings.get().addAll(site.wire().warnings(command.spec()));
+            }
             var lacks = site.nodes().lacks(consensus.journal().state(), name, command.spec());
             // Below that level nothing is checked after this request.
             boolean stored = command.spec().role().isPresent()
@@ -257,9 +258,16 @@ warnings.get().addAll(site.wire().warnings(command.spec()));
             var to = ApiNames.group("new_name", request.getNewName());
             var done = decide(request, name, request.getEtag(),
                     generation -> new Command.RenameGroup(name, to, generation));
-            return RenameGroupResponse.newBuilder()
-                    .setHeader(consensus.header(done.revision()))
-                    .setGroup(WrittenObject.group(done, to))
+            var renamed = WrittenObject.group(done, to).toBuilder();
+            for (var resource : name.equals(to) ? List.<Resource>of() : renamed.getSpec().getResourcesList()) {
+                if (resource.hasOcf()) {
+                    renamed.getStatusBuilder().addSpecWarningsBuilder().setReason("OCF_INSTANCE_CHANGES")
+                            .setMessage("OCF_RESOURCE_INSTANCE changes from " + name + "_" + resource.getId() + " to "
+                                    + to + "_" + resource.getId() + "; if the agent derives the name of a container"
+                                    + " or file from it, set that parameter to the old name before the start");
+                }
+            }
+            return RenameGroupResponse.newBuilder().setHeader(consensus.header(done.revision())).setGroup(renamed)
                     .build();
         });
     }

@@ -29,7 +29,7 @@ final class RecoveryReport {
             case STREAMED_SNAPSHOT -> "snapshot of the non-voter " + recovery.node();
         } + ", revision " + source.state().revision());
         lines.add("May be lost:   every change after " + time(source.wallMillis()));
-        lines.add("Groups:        " + list(first.groups().keySet()));
+        lines.add("Groups:        " + list(groups(first, _ -> true)));
         var absent = first.nodes().values().stream().filter(node -> !node.voter()).map(Node::name).toList();
         lines.add(config.managed() ? "Only voter:    " + list(members) : "Members:       " + list(members));
         if (config.managed() && !absent.isEmpty()) {
@@ -66,7 +66,7 @@ final class RecoveryReport {
                         .filter(node -> node.keys().filter(keys -> !keys.tlsFingerprint().isEmpty()).isPresent())
                         .map(Node::name).toList(),
                 "The keys of these nodes are refused from now on, and revoked when you replace or remove them");
-        add(warnings, groups(first, group -> members.stream().noneMatch(group.spec()::mayRunOn)),
+        add(warnings, groups(first, group -> members.stream().noneMatch(group.spec()::lists)),
                 "These groups have no possible owner among the members, and stay blocked until "
                         + (config.managed() ? "one has rejoined" : "'fci update'"));
         add(warnings, groups(first, group -> group.waiting().isPresent()),
@@ -121,7 +121,8 @@ final class RecoveryReport {
     }
 
     private static List<?> groups(State state, Predicate<Group> affected) {
-        return state.groups().values().stream().filter(affected).map(Group::name).toList();
+        return state.groups().values().stream().filter(group -> !group.name().isChild()).filter(affected)
+                .map(Group::name).toList();
     }
 
     private static void add(List<String> warnings, List<?> affected, String text) {

@@ -8,12 +8,17 @@ import io.fci.config.NodeConfig;
 import io.fci.consensus.ratis.Lab;
 import io.fci.consensus.ratis.settings.CannotStart;
 import io.fci.core.Cluster;
+import io.fci.core.ScenarioChanges;
 import io.fci.core.command.Command;
 import io.fci.core.command.Entry;
 import io.fci.core.command.Proposal;
 import io.fci.core.command.RecoveryDecision;
+import io.fci.core.state.Feature;
+import io.fci.core.state.Group;
+import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeKeys;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import io.fci.time.SystemClock;
 import java.io.IOException;
@@ -54,6 +59,25 @@ class EraFoundingTest {
         assertThat(plan.first().nodes().get(config.node()).isEnrolled()).isTrue();
         assertThat(plan.description()).anyMatch(line -> line.startsWith("Must rejoin:   n2"));
         assertThat(plan.nextSteps()).singleElement().asString().contains("fci token NAME --replace");
+    }
+
+    @Test
+    void thePlanNamesNoCopies(@TempDir Path data) throws Exception {
+        var config = managed(data);
+        var spec = ScenarioChanges.of(List.of("nodes a", "group g resources app")).getLast().after().groups().values()
+                .iterator().next().spec();
+        var create = new Command.CreateGroup(new GroupName("proxy"), spec.withEveryNode(true),
+                Sorted.empty(), Group.Desired.ONLINE);
+        var state = Cluster.apply(backup(config, 1).state(),
+                new Entry(0, 0, List.of(Proposal.of(new Command.RaiseLevel(Feature.NEWEST)), Proposal.of(create))))
+                .state();
+        var plan = new EraFounding(config, Optional.empty(),
+                new RecoverySource(SourceKind.BACKUP, state, Optional.empty(), 0))
+                .planOnNewMachine(new RecoveryRequest(Optional.of(Set.of("n2")), 0, false), new NodeKeys("", false, ""),
+                        new SystemClock());
+        assertThat(plan.first().groups()).hasSizeGreaterThan(1);
+        assertThat(plan.description()).filteredOn(line -> line.contains("proxy"))
+                .containsExactly("Groups:        proxy");
     }
 
     @Test
