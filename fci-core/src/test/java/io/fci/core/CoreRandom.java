@@ -19,6 +19,7 @@ import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyStanding;
+import io.fci.core.state.Downtime;
 import io.fci.core.state.Drain;
 import io.fci.core.state.EpochState;
 import io.fci.core.state.Event;
@@ -124,12 +125,13 @@ public final class CoreRandom {
                 some(() -> new Interruption(of(Interruption.Kind.values()), nodeName(), of(LossReason.values()),
                         natural(), number(), text(), natural())),
                 some(() -> new SuspensionState.ReportId(nodeName(), of(Interruption.Kind.values()), natural())),
-                maybe(() -> new SuspensionState.LoweredLimit(natural(), natural())), natural());
+                maybe(() -> new SuspensionState.LoweredLimit(natural(), natural())), natural(),
+                some(() -> new Downtime(natural(), natural())));
     }
 
     private EpochState epochState() {
         return new EpochState(maybe(() -> of(Takeover.values())), maybe(() -> of(StopReason.values())),
-new TreeSet<>(some(this::resourceName)), some(this::text));
+                new TreeSet<>(some(this::resourceName)), some(this::text));
     }
 
     private Command suspensionCommand() {
@@ -142,7 +144,7 @@ new TreeSet<>(some(this::resourceName)), some(this::text));
                     maybe(() -> of(StopReason.values())));
             case 4 -> new Command.ReportWatchdogUnits(nodeName(), natural(), groupName(), natural(),
                     new TreeSet<>(some(this::resourceName)), some(this::text));
-case 5 -> new Command.ReportUnattended(nodeName(), natural(), of(LossReason.values()), text());
+            case 5 -> new Command.ReportUnattended(nodeName(), natural(), of(LossReason.values()), text());
             default -> new Command.ReportAttended(nodeName(), natural());
         };
     }
@@ -286,7 +288,7 @@ case 5 -> new Command.ReportUnattended(nodeName(), natural(), of(LossReason.valu
             case 7 -> new Command.MoveGroup(groupName(), maybe(this::nodeName), maybe(this::nodeName), maybeNatural(),
                     flag());
             case 8 -> new Command.GuardUp(nodeName(), text(), natural(), text(), some(this::text), some(this::text),
-                    flag(), maybe(this::teardown), natural(), flag());
+                    flag(), maybe(this::teardown), natural(), flag(), maybe(() -> new Downtime(natural(), natural())));
             case 9 -> new Command.NodeLost(nodeName(), natural(), evidence());
             case 10 -> new Command.ReportGuard(nodeName(), text(), maybe(this::text));
             case 11 -> new Command.Released(nodeName(), natural(), groupName(), natural(), some(
@@ -358,7 +360,7 @@ case 5 -> new Command.ReportUnattended(nodeName(), natural(), of(LossReason.valu
         }
         var acceptors = new TreeMap<NodeName, Long>();
         some(this::nodeName).forEach(n -> acceptors.put(n, natural()));
-        return new Evidence.Attests(acceptors, natural());
+        return new Evidence.Attests(acceptors, natural(), natural());
     }
 
     private Node node() {

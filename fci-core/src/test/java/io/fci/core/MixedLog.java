@@ -4,6 +4,7 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Command.ChangeAccess;
 import io.fci.core.command.Command.Report;
 import io.fci.core.command.Entry;
+import io.fci.core.command.Evidence;
 import io.fci.core.command.Proposal;
 import io.fci.core.command.UpdateMask;
 import io.fci.core.membership.VoterChangePlanner;
@@ -13,6 +14,7 @@ import io.fci.core.state.AddressRoute;
 import io.fci.core.state.AddressRouting;
 import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Conditions;
+import io.fci.core.state.Downtime;
 import io.fci.core.state.Event;
 import io.fci.core.state.Feature;
 import io.fci.core.state.FileSystem;
@@ -138,7 +140,10 @@ public final class MixedLog {
                             : Command.DrainNode.Condition.NONE);
             case Command.GuardUp c -> new Command.GuardUp(c.node(), c.guardUuid(), c.previousIncarnation(), c.profile(),
                     c.concerns(), c.networks(), c.tunnels(), c.teardown(), random.nextInt(2) * 700L,
-                    random.nextInt(8) == 0);
+                    random.nextInt(8) == 0,
+                    Optional.of(new Downtime(state.clusterTime(), 60_000)).filter(_ -> random.nextInt(8) == 0));
+            case Command.NodeLost(var node, var incarnation, Evidence.Attests attests) when random.nextInt(4) == 0 ->
+                new Command.NodeLost(node, incarnation, new Evidence.Attests(attests.acceptors(), 900, 500));
             case Command.ChangeSettings c when random.nextBoolean() ->
                 new Command.ChangeSettings(Sorted.with(c.values(), ClusterSetting.COLD_START_WAIT, 10_000L));
             case Command other -> other;
@@ -223,8 +228,8 @@ public final class MixedLog {
         if (random.nextInt(12) == 0) {
             return Optional.of(new Command.ReportWatchdogUnits(owner.node(), owner.incarnation(), group.name(),
                     owner.epoch(), some(group.resources().keySet()), maybe("a limit is lost").stream().toList()));
-}
-var pending = group.resources().keySet().stream()
+        }
+        var pending = group.resources().keySet().stream()
                 .filter(name -> group.resource(name).phase() != ResourceState.Phase.ONLINE).toList();
         var startedBefore = pending.stream().skip(1).filter(_ -> random.nextInt(3) == 0)
                 .map(name -> new Command.StartedResource(name, group.resource(name).attempt(), 1, 2)).toList();

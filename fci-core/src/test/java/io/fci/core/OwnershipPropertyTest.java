@@ -72,7 +72,7 @@ class OwnershipPropertyTest {
                 node.equals(owned.node()) && incarnation == owned.incarnation() && switch (evidence) {
                     case Evidence.Dead _ -> true;
                     case Evidence.Fenced fenced -> TakeoverPropertyTest.isCurrent(state, node, fenced);
-                    case Evidence.Attests(var acceptors, var silent) -> isMajority(state, node, acceptors);
+                    case Evidence.Attests(var acceptors, _, _) -> isMajority(state, node, acceptors);
                 };
             case Command.OfCopies c -> false;
             case Command.Barrier c -> false;

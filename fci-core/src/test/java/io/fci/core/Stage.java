@@ -12,6 +12,7 @@ import io.fci.core.command.Proposal;
 import io.fci.core.placement.Deadlines;
 import io.fci.core.reconcile.Orders;
 import io.fci.core.state.Dependencies;
+import io.fci.core.state.Downtime;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
@@ -82,6 +83,7 @@ final class Stage {
             case "steps" -> transcript.append(Shown.steps(state, line.word()));
             case "nodes" -> submit(request, init(line));
             case "up" -> line.words().forEach(node -> submit(Optional.empty(), guardUp(node, last(node), true)));
+            case "boot" -> boot(Long.parseLong(line.word()), line.words());
             case "up-in" -> upIn(line.word(), line.words());
             case "connected" -> submit(request, connected(line.word(), line.words()));
             case "lacks" -> submit(request, lacks(line.word(), group(line.word()), line.words()));
@@ -273,9 +275,15 @@ final class Stage {
                 List.of("10.77.0.0/24"), true, Optional.empty(), endedMillis);
     }
 
-    private Command guardUp(String node, long previous, boolean tunnels) {
+    private Command.GuardUp guardUp(String node, long previous, boolean tunnels) {
         return new Command.GuardUp(new NodeName(node), "guard-" + ++guards, previous, "lan", List.of(),
                 List.of("10.77.0.0/24"), tunnels, Optional.empty(), 0);
+    }
+
+    /// The nodes return together, after seconds in which none ran.
+    private void boot(long seconds, List<String> nodes) {
+        var downtime = Optional.of(new Downtime(state.clusterTime(), seconds * 1_000));
+        nodes.forEach(node -> submit(Optional.empty(), guardUp(node, last(node), true).after(downtime)));
     }
 
     private void upIn(String network, List<String> nodes) {

@@ -12,7 +12,9 @@ import io.fci.core.liveness.OwnLife.Guard;
 import io.fci.core.liveness.OwnLife.Reach;
 import io.fci.core.liveness.ReplacementPlanner;
 import io.fci.core.state.Conditions;
+import io.fci.core.state.Downtime;
 import io.fci.core.state.Feature;
+import io.fci.core.state.Moment;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.NodeWarning;
@@ -69,6 +71,7 @@ public final class NodeLife implements AutoCloseable {
     private volatile OptionalLong strandedSince = OptionalLong.empty();
     /// Only by the loop: under this daemon.
     private boolean lived;
+    private final long startedWall;
     private String loggedRefusal = "";
 
     /// What this node hears of the others.
@@ -154,6 +157,7 @@ public final class NodeLife implements AutoCloseable {
         this.hands = hands;
         this.clock = clock;
         this.surroundings = surroundings;
+        this.startedWall = clock.wallMillis();
         this.end = fatal;
         this.life = new OwnLife(self);
         surroundings.machine().filter(MachineHistory::changed).ifPresent(_ -> life.movedFromOtherMachine());
@@ -437,6 +441,11 @@ public final class NodeLife implements AutoCloseable {
                 : said;
     }
 
+    private Optional<Downtime> downtime() {
+        var now = new Moment(journal.clusterTime(), clock.wallMillis());
+        return lived ? Optional.empty() : Downtime.measure(journal.state(), self, startedWall, now);
+    }
+
     private Node node(State state) {
         return state.node(self).orElseThrow();
     }
@@ -471,8 +480,8 @@ public final class NodeLife implements AutoCloseable {
     /// Whether it was refused.
     private boolean ask(Deed.Ask request) throws InterruptedException {
         try {
-            var outcome = journal.propose(Proposal.of(request.command(facts.networks(), ended(request))))
-                    .get(DECISION_SECONDS, TimeUnit.SECONDS);
+            var command = request.command(facts.networks(), ended(request)).after(downtime());
+            var outcome = journal.propose(Proposal.of(command)).get(DECISION_SECONDS, TimeUnit.SECONDS);
             if (outcome instanceof Outcome.Refused(var refusal)) {
                 LOG.info("Request for a new incarnation rejected: reason={}", refusal.message());
                 return true;

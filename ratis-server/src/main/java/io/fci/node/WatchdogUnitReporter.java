@@ -35,7 +35,7 @@ public final class WatchdogUnitReporter implements AutoCloseable {
     private final NodeName self;
     private final Journal journal;
     private final Units units;
-private final Warnings warnings;
+    private final Warnings warnings;
     private final Map<GroupName, List<Started>> reported = new HashMap<>();
     private final BackgroundTask task;
 
@@ -50,8 +50,9 @@ private final Warnings warnings;
     private record Started(long epoch, ResourceName resource, int attempt, ResourceKind.SystemdUnit kind) {}
 
     /// @param fatal ends the process after an internal error
-    public WatchdogUnitReporter(NodeName self, Journal journal, Units units, Warnings warnings, Consumer<Throwable> fatal) {
-this.warnings = warnings;
+    public WatchdogUnitReporter(NodeName self, Journal journal, Units units, Warnings warnings,
+            Consumer<Throwable> fatal) {
+        this.warnings = warnings;
         this.self = self;
         this.journal = journal;
         this.units = units;
@@ -99,13 +100,14 @@ this.warnings = warnings;
             }
         }
         var texts = Feature.UNIT_WARNINGS.isIn(journal.state())
-? EpochState.bounded(warnings.of(started.stream().map(each -> each.kind().unit()).toList()))
-: List.<String>of();
-if (names.equals(group.epochState().watchdogUnits()) && texts.equals(group.epochState().unitWarnings())) {
+                ? EpochState.bounded(warnings.of(started.stream().map(each -> each.kind().unit()).toList()))
+                : List.<String>of();
+        if (names.equals(group.epochState().watchdogUnits()) && texts.equals(group.epochState().unitWarnings())) {
             return true;
         }
         var owner = group.owner().orElseThrow();
-        var command = new Command.ReportWatchdogUnits(self, owner.incarnation(), group.name(), owner.epoch(), names, texts);
+        var command = new Command.ReportWatchdogUnits(self, owner.incarnation(), group.name(), owner.epoch(), names,
+                texts);
         return ReportSender.commit(journal, List.of(command)) != ReportSender.Result.UNDECIDED;
     }
 

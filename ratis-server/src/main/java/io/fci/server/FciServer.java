@@ -205,7 +205,7 @@ public final class FciServer implements AutoCloseable {
                 shared.networks(), new ClusterHosts(shared.network().directory(), journal::state),
                 new EarlyProbes(config.node(), journal::state, shared.guard(), clock, Thread::startVirtualThread),
                 new NodeProbePorts(config.addresses()), shared.copies(), shared.units(),
-new GuardProbes(shared.guard()));
+                new GuardProbes(shared.guard()));
         var duplicates = new DuplicateClaims(shared.network().directory(),
                 node -> journal.state().node(node).filter(Node::isUp).isPresent(),
                 // While this node holds a lease, a quorum works and soon declares a member lost that holds none.
@@ -430,7 +430,7 @@ new GuardProbes(shared.guard()));
         monitor.beforeRelease(probes::withProbes);
         monitor.beforeRestart(probes::restartObstacle);
         keep(new WatchdogUnitReporter(config.node(), shared.journal(), shared.units()::hasWatchdog,
-new GuardProbes(shared.guard())::unitWarnings, ending::because));
+                new GuardProbes(shared.guard())::unitWarnings, ending::because));
         keep(new Telling(config.node(), clusterId, shared.journal(), shared.network(), clock, ending::because));
         observers.add(keep(new Sights(config.node(), shared.journal(), shared.guard(), clock, others,
                 Hardware::ofThisMachine, ending::because))::start);

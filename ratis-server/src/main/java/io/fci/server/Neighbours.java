@@ -30,7 +30,9 @@ import org.slf4j.LoggerFactory;
 record Neighbours(Hands hands, MemberMachines members, Remembered clients,
         ClientNetworks networks, ClusterHosts hosts, EarlyProbes earlyProbes,
         NodeProbePorts probePorts, CopyControl copies, UnitStates units, GuardProbes probes)
- implements AddressProbe, Surroundings {
+        implements
+            AddressProbe,
+            Surroundings {
     private static final Logger LOG = LoggerFactory.getLogger(Neighbours.class);
 
     @Override

@@ -136,7 +136,7 @@ class MonitorSuspensionTest {
             create(station.up(), new ResourceKind.SystemdUnit("web.service"));
             station.await("the report", () -> !station.group().epochState().watchdogUnits().isEmpty());
             assertThat(station.group().epochState().watchdogUnits()).containsExactly(new ResourceName("web"));
-assertThat(station.group().epochState().unitWarnings()).containsExactly("web.service");
+            assertThat(station.group().epochState().unitWarnings()).containsExactly("web.service");
         }
     }
 

@@ -66,9 +66,9 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
                         .forEach(name -> lines.add("  probes cannot recognise a second copy of " + ShortNames.of(name)
                                 + ": give it an exec check and probe: PROBE_CHECKS"));
                 group.getStatus().getSpecWarningsList().stream().filter(each -> each.getReason().equals("UNIT_DIFFERS"))
-.forEach(each -> lines.add("  warning: " + each.getMessage()));
-if (group.getSpec().getPlacement().getEveryNode()) {
-continue;
+                        .forEach(each -> lines.add("  warning: " + each.getMessage()));
+                if (group.getSpec().getPlacement().getEveryNode()) {
+                    continue;
                 }
                 lines.add("  if its node is lost, another one takes over " + takeover(group)
                         + (group.getStatus().getStandbyNodesCount() == 0 ? "; at present, no node could" : ""));

@@ -7,6 +7,7 @@ import io.fci.core.state.Conditions;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.Downtime;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Fencing;
@@ -162,12 +163,25 @@ public sealed interface Command {
     /// @param endedMillis for how long nothing of the last one had run, as far as that is known
     /// @param otherMachine the last one ran on another machine, so this proves only that its lease has expired
     record GuardUp(NodeName node, String guardUuid, long previousIncarnation, String profile, List<String> concerns,
-            List<String> networks, boolean tunnels, Optional<Teardown> teardown, long endedMillis, boolean otherMachine)
+            List<String> networks, boolean tunnels, Optional<Teardown> teardown, long endedMillis, boolean otherMachine,
+Optional<Downtime> downtime)
             implements
                 Command {
         public GuardUp {
             concerns = List.copyOf(concerns);
             networks = List.copyOf(networks);
+        }
+
+        public GuardUp(NodeName node, String guardUuid, long previousIncarnation, String profile, List<String> concerns,
+                List<String> networks, boolean tunnels, Optional<Teardown> teardown, long endedMillis,
+                boolean otherMachine) {
+            this(node, guardUuid, previousIncarnation, profile, concerns, networks, tunnels, teardown, endedMillis,
+                    otherMachine, Optional.empty());
+        }
+
+        public GuardUp after(Optional<Downtime> measured) {
+            return new GuardUp(node, guardUuid, previousIncarnation, profile, concerns, networks, tunnels, teardown,
+                    endedMillis, otherMachine, measured);
         }
 
         /// From the machine that ran the last incarnation.
@@ -185,7 +199,10 @@ public sealed interface Command {
 
         @Override
         public Optional<Feature> needs() {
-            if (otherMachine || teardown.filter(done -> done.reason() != LossReason.UNKNOWN).isPresent()) {
+            if (downtime.isPresent()) {
+return Optional.of(Feature.CLUSTER_RESTARTS);
+}
+if (otherMachine || teardown.filter(done -> done.reason() != LossReason.UNKNOWN).isPresent()) {
                 return teardown.flatMap(done -> done.reason().needs())
                         .or(() -> Optional.of(otherMachine ? Feature.MACHINE_CHANGES : Feature.LOSS_REASONS));
             }
@@ -533,7 +550,10 @@ return shutdown ? Optional.of(Feature.TYPED_NODE_STATUS) : Optional.empty();
     record NodeLost(NodeName node, long incarnation, Evidence evidence) implements Command {
         @Override
         public Optional<Feature> needs() {
-            if (evidence instanceof Evidence.Dead dead && (dead.reason() != LossReason.UNKNOWN || dead.common())) {
+            if (evidence instanceof Evidence.Attests attests && attests.electionMillis() > 0) {
+return Optional.of(Feature.ELECTION_DELAYS);
+}
+if (evidence instanceof Evidence.Dead dead && (dead.reason() != LossReason.UNKNOWN || dead.common())) {
                 return dead.reason().needs().or(() -> Optional.of(Feature.LOSS_REASONS));
             }
             return evidence instanceof Evidence.Dead dead && dead.endedMillis() != 0

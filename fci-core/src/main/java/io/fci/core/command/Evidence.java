@@ -12,7 +12,12 @@ public sealed interface Evidence {
     ///
     /// @param acceptors by name, each with the acceptor incarnation under which it attested
     /// @param silentMillis how long the node had not been heard, at the acceptor that heard it last
-    record Attests(SortedMap<NodeName, Long> acceptors, long silentMillis) implements Evidence {
+    /// @param electionMillis for how much of that a majority suspected the node, but no leader acted
+    record Attests(SortedMap<NodeName, Long> acceptors, long silentMillis, long electionMillis) implements Evidence {
+        public Attests(SortedMap<NodeName, Long> acceptors, long silentMillis) {
+            this(acceptors, silentMillis, 0);
+        }
+
         public Attests {
             acceptors = Sorted.copyOf(acceptors);
         }

@@ -1,5 +1,6 @@
 package io.fci.core.explain;
 
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
@@ -47,7 +48,8 @@ record IncidentImpact(GroupName group, Result result, Optional<NodeName> node, O
     /// @param operations of one group in one incident, oldest first
     static IncidentImpact of(State state, GroupName name, List<Operation> operations) {
         var last = operations.getLast();
-        var outage = operations.stream().flatMapToLong(each -> each.outage().millis().stream()).reduce(Long::sum);
+        var outage = operations.stream().filter(_ -> !ChildGroups.isReplica(state, name))
+.flatMapToLong(each -> each.outage().millis().stream()).reduce(Long::sum);
         return new IncidentImpact(name, result(state, name, last), last.to().or(last::from), outage);
     }
 

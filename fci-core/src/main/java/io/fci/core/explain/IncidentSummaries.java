@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -148,7 +149,11 @@ public final class IncidentSummaries {
     }
 
     private static List<String> results(List<IncidentImpact> impacts) {
+        // "Back online" for a copy would contradict a group that is still down.
+        var groups = new TreeSet<>(impacts.stream().map(IncidentImpact::group).toList());
         var byResult = impacts.stream()
+                .filter(each -> each.result() != Result.ONLINE || !each.group().isChild()
+                        || !groups.contains(each.group().root()))
                 .collect(Collectors.groupingBy(IncidentImpact::result, TreeMap::new, Collectors.toList()));
         return byResult.entrySet().stream().map(each -> each.getKey().words() + ": " + names(each.getValue())).toList();
     }

@@ -76,8 +76,9 @@ final class GroupProblems {
             case FAILED -> add(ProblemCode.GROUP_FAILED, downSince(), "has failed" + cause(failure),
                     "find the cause in 'fci history " + name + "', correct it, and run 'fci clear " + name + "'");
             case BLOCKED -> add(ProblemCode.GROUP_BLOCKED,
-                    failure.filter(each -> each.reason() == GroupFailure.Reason.OWNER_QUIET).flatMap(_ -> group.owner())
-                            .map(owner -> times.of(EventCode.GUARD_QUIET, owner.node())).orElseGet(this::downSince),
+                    failure.filter(each -> each.reason() == GroupFailure.Reason.OWNER_QUIET).isPresent()
+                            ? unknownSince()
+                            : downSince(),
                     "is blocked" + cause(failure), explain());
             case RECOVERING -> recovering(group.waiting().orElseThrow());
             case STARTING -> changing("starting");
@@ -210,8 +211,20 @@ final class GroupProblems {
                 .orElse(Problem.UNKNOWN);
     }
 
+    private long unknownSince() {
+        return (group.spec().everyNode() ? ChildGroups.of(state, group) : List.of(group)).stream()
+                .filter(each -> GroupStates.unknown(state, each).isPresent()).flatMap(each -> each.owner().stream())
+                .mapToLong(owner -> times.of(EventCode.GUARD_QUIET, owner.node())).max().orElse(Problem.UNKNOWN);
+    }
+
     /// An outage continues through every attempt to end it.
     private long downSince() {
+        if (group.spec().everyNode() && lastOperation().filter(Operation::isRunning).isEmpty()) {
+            // It has been down since its last copy stopped.
+            return ChildGroups.of(state, group).stream()
+                    .mapToLong(child -> new GroupProblems(state, times, child).downSince()).max()
+                    .orElse(Problem.UNKNOWN);
+        }
         return lastOperation().filter(each -> each.outage().millis().isEmpty()
                 && (each.isRunning() || each.outage().from().isPresent())).map(operation -> {
                     var started = operation.course().started();

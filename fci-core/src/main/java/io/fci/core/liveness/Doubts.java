@@ -5,6 +5,7 @@ import io.fci.core.command.Evidence;
 import io.fci.core.explain.Waits;
 import io.fci.core.placement.Shutdown;
 import io.fci.core.placement.Verdicts;
+import io.fci.core.state.Feature;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -30,6 +31,9 @@ public final class Doubts {
     private static final long LISTENING_NANOS = 2_000_000_000L;
     /// After a common outage the other nodes report their ended leases within this time of this node's return.
     private static final long SHARED_CAUSE_NANOS = 5_000_000_000L;
+
+    /// The failover time includes an ordinary election, so only a slow one is worth a mention.
+    private static final long SLOW_ELECTION_MILLIS = 250;
 
     private final NodeName self;
     private final long begun;
@@ -111,8 +115,13 @@ public final class Doubts {
 
     private void doubt(State state, Leadership leadership, Subject subject, long now, List<Deed> deeds) {
         var silent = new Silences(state, subjects, now).suspecting(subject);
+        var heard = subjects.get(subject);
         if (silent.size() < state.majority()) {
+            Optional.ofNullable(heard).ifPresent(each -> each.awaitsLeaderSince = OptionalLong.empty());
             return;
+        }
+        if (!leadership.mine() && heard.awaitsLeaderSince.isEmpty()) {
+            heard.awaitsLeaderSince = OptionalLong.of(now);
         }
         if (leadership.mine()) {
             deeds.add(new Deed.Ask(subject));
@@ -135,7 +144,10 @@ public final class Doubts {
 
     /// The acceptor hears the node again.
     public void heard(NodeName acceptor, Subject about) {
-        Optional.ofNullable(subjects.get(about)).ifPresent(heard -> heard.silent.remove(acceptor));
+        Optional.ofNullable(subjects.get(about)).ifPresent(heard -> {
+            heard.silent.remove(acceptor);
+            heard.awaitsLeaderSince = OptionalLong.empty();
+        });
     }
 
     /// This node's guard tells in words why an incarnation ended here. Of other nodes only the typed reason is known.
@@ -314,8 +326,12 @@ public final class Doubts {
                 counted.add(said);
             }
         }
-        return acceptors.size() >= state.majority() && state.node(subject.node()).filter(Node::isUp).isPresent()
-                ? Optional.of(new Evidence.Attests(acceptors, silences.sinceLastHeard(counted)))
-                : Optional.empty();
+        if (acceptors.size() < state.majority() || state.node(subject.node()).filter(Node::isUp).isEmpty()) {
+            return Optional.empty();
+        }
+        long silent = silences.sinceLastHeard(counted);
+        long election = (silences.now() - heard.awaitsLeaderSince.orElse(silences.now())) / 1_000_000;
+        boolean slow = election >= SLOW_ELECTION_MILLIS && Feature.ELECTION_DELAYS.isIn(state);
+        return Optional.of(new Evidence.Attests(acceptors, silent, slow ? Math.min(election, silent) : 0));
     }
 }

@@ -1,5 +1,6 @@
 package io.fci.core.placement;
 
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
@@ -23,7 +24,7 @@ public final class StartOrder {
     private static final long RESULT_WAIT_MILLIS = 7_000;
     private static final long GROUP_WAIT_MILLIS = 600_000;
     /// After a common outage the owner needs an election, its log and one commit to rejoin.
-    private static final long OWNER_WAIT_MILLIS = 10_000;
+    public static final long OWNER_WAIT_MILLIS = 10_000;
 
     private StartOrder() {}
 
@@ -58,8 +59,10 @@ public final class StartOrder {
     public static Message awaited(State state, Group group) {
         return switch (group.deferredStart().map(DeferredStart::awaits).orElse(Awaits.REQUIREMENTS)) {
             case REQUIREMENTS -> awaitedRequirement(state, group);
-            case OWNER -> MessageCode.START_AWAITS_OWNER.of(Verdicts.join(group.destination().stream().toList()),
-                    OWNER_WAIT_MILLIS / 1_000);
+            case OWNER -> (Feature.CLUSTER_RESTARTS.isIn(state) && !group.destination().equals(group.lastOwner())
+                    ? MessageCode.START_AWAITS_PREFERRED
+                    : MessageCode.START_AWAITS_OWNER).of(Verdicts.join(group.destination().stream().toList()),
+                            OWNER_WAIT_MILLIS / 1_000);
             case RECOVERY -> MessageCode.START_AWAITS_RECOVERY.of();
             case OFFERS -> (group.replication().copies().keySet().stream()
                     .anyMatch(node -> CopyStates.isCurrentStandby(state, group, node))

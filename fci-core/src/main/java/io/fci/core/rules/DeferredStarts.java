@@ -35,6 +35,9 @@ final class DeferredStarts {
         if ((waits || choice.isPresent()) && deferAfterRecovery(turn, group, choice)) {
             return true;
         }
+        if (choice.isPresent() && deferAfterBoot(turn, group, choice.get())) {
+            return true;
+        }
         if (waits) {
             begin(turn, group, new DeferredStart(turn.now(), choice));
         } else if (choice.isEmpty() && !CopyEligibility.starting(turn.state(), group).isEmpty()
@@ -90,6 +93,13 @@ final class DeferredStarts {
         return held;
     }
 
+    /// @return whether the start was deferred
+    static boolean deferAfterBoot(Turn turn, Group group, NodeName choice) {
+        var wait = BootWaits.of(turn, group, choice);
+        wait.ifPresent(start -> begin(turn, group, start));
+        return wait.isPresent();
+    }
+
     /// After a common outage the other leases have probably ended too, and the owner is about to rejoin.
     ///
     /// @return whether the start was deferred
@@ -141,7 +151,9 @@ final class DeferredStarts {
             return;
         }
         boolean awaited = start.awaits() == Awaits.RECOVERY
-                || start.target().filter(owner -> mayReturn(turn, group, owner)).isPresent();
+                || start.target()
+                        .filter(owner -> mayReturn(turn, group, owner) || BootWaits.isAwaited(turn, group, owner))
+                        .isPresent();
         if (!awaited || turn.now() >= StartOrder.deadline(turn.state(), group).orElseThrow()) {
             // An update may have set the priority to 0 meanwhile.
             var choice = Assignment.home(turn, group)

@@ -16,6 +16,7 @@ import io.fci.core.state.ResourceKind.Address;
 import io.fci.core.state.ResourceKind.NetworkName;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
 import java.util.List;
 import java.util.TreeSet;
@@ -28,12 +29,12 @@ final class GraphRules {
     private GraphRules() {}
 
     /// The rule of instances is about dependencies that are right.
-    static void check(List<Refused> wrong, GroupName self, GroupSpec spec) {
+    static void check(List<Refused> wrong, State state, GroupName self, GroupSpec spec) {
         int before = wrong.size();
         dependencies(wrong, self, spec);
         if (wrong.size() == before) {
             cycles(wrong, self, spec);
-            storage(wrong, self, spec);
+            storage(wrong, state, self, spec);
         }
         if (wrong.size() == before) {
             TunnelRules.check(wrong, self, spec);
@@ -84,12 +85,13 @@ final class GraphRules {
 
     /// A node that is cut off unmounts a file system after another one may have mounted it. This rule of level 2
     /// accepts any `ro`; [StorageRules] refuses one that a later `rw` overrides.
-    private static void storage(List<Refused> wrong, GroupName self, GroupSpec spec) {
+    private static void storage(List<Refused> wrong, State state, GroupName self, GroupSpec spec) {
         if (spec.takeover() == Takeover.LEASE) {
             spec.resources().stream().filter(r -> r.kind() instanceof FileSystem system && !system.safeWithoutFencing()
                     && !List.of(system.options().split(",", -1)).contains("ro"))
-                    .forEach(r -> wrong.add(invalid(MessageCode.REFUSE_UNFENCED_FILE_SYSTEM.of(r.name(), self),
-                            "spec.safety.takeover")));
+                    .forEach(r -> wrong.add(StorageRules.onEveryNode(state, self, spec, r.name())
+                            .orElseGet(() -> invalid(MessageCode.REFUSE_UNFENCED_FILE_SYSTEM.of(r.name(), self),
+                                    "spec.safety.takeover"))));
         }
     }
 

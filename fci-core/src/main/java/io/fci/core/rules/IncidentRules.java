@@ -1,6 +1,7 @@
 package io.fci.core.rules;
 
 import io.fci.core.command.Command;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.Event;
 import io.fci.core.state.EventCode;
@@ -17,8 +18,10 @@ import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
 import io.fci.core.status.GroupStates;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /// Assigns operations and events to incidents. An incident's ID is the revision at which it began. No decision depends
 /// on it.
@@ -66,7 +69,19 @@ public final class IncidentRules {
 
     private static OptionalLong ofFailure(Turn turn, Group group) {
         var open = continued(turn, group, true);
-        return open.isPresent() ? open : begin(turn);
+        return open.isPresent() ? open : joinOrBegin(turn, group);
+    }
+
+    /// A replicated group fails with its primary's copy, and its copies often fail for one reason.
+    private static OptionalLong joinOrBegin(Turn turn, Group group) {
+        var state = turn.state();
+        return state.group(group.name().root())
+                .filter(root -> root.spec().role().isPresent() && Feature.COPY_INCIDENTS.isIn(state)).stream()
+                .flatMap(root -> Stream.concat(Stream.of(root), ChildGroups.of(state, root).stream()))
+                .flatMap(member -> operation(state, member.operation()).stream())
+                .filter(last -> last.cause() == Cause.RESOURCE_FAILED && last.incident().isPresent()
+                        && (last.isRunning() || age(turn, last) <= SERIES_MILLIS))
+                .max(Comparator.comparingLong(Operation::id)).map(Operation::incident).orElseGet(() -> begin(turn));
     }
 
     /// The group's incident, if that is not over. It lasts until the group has recovered.
@@ -90,7 +105,7 @@ public final class IncidentRules {
     /// A failure during a start or a move makes that operation the beginning of an incident.
     static void failed(Turn turn, Group group) {
         Operations.running(turn, group).filter(operation -> operation.incident().isEmpty())
-                .ifPresent(operation -> begin(turn).ifPresent(id -> turn.put(operation.inIncident(id))));
+                .ifPresent(operation -> joinOrBegin(turn, group).ifPresent(id -> turn.put(operation.inIncident(id))));
     }
 
     /// A process often exits before a check finds that its address or disk is gone. If something that it depends on
@@ -147,7 +162,7 @@ public final class IncidentRules {
     private static OptionalLong ofFailureWithoutOperation(Turn turn, Group group) {
         return operation(turn.state(), group.operation()).filter(last -> last.incident().isPresent()
                 && last.cause() == Cause.RESOURCE_FAILED && age(turn, last) <= SERIES_MILLIS).map(Operation::incident)
-                .orElseGet(() -> begin(turn));
+                .orElseGet(() -> joinOrBegin(turn, group));
     }
 
     /// An operator's unrelated change during an operation is no step of it.

@@ -10,6 +10,7 @@ import io.fci.core.command.MembershipProblem;
 import io.fci.core.explain.Waits;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.rules.TakeoverRules.Loss;
+import io.fci.core.state.Downtime;
 import io.fci.core.state.Event;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.EventCode;
@@ -62,6 +63,9 @@ public final class NodeRules {
                 .filter(known -> known.guardUuid().equals(c.guardUuid()))
                 .orElse(new Node.Acceptor(c.guardUuid(), turn.revision()));
         var before = node.isUp() ? lost(turn, node) : node;
+        // Nodes that boot together all measure the same downtime.
+        var downtime = c.downtime()
+                .filter(each -> turn.state().suspensions().downtimesAfter(each.at()).findAny().isEmpty());
         turn.put(node.joined(new Node.Lease(new Life.Up(turn.revision()), turn.moment(), Optional.of(acceptor),
                 c.teardown().or(node.lease()::teardown), before.lease().losses(), counts, false),
                 new Node.Machine(c.profile(), c.networks(), c.tunnels(), node.machine().probing()),
@@ -74,6 +78,10 @@ public final class NodeRules {
         if (restartedUnnoticed(turn, node, c) && c.endedMillis() > 0) {
             facts.addAll(List.of(Event.UNNOTICED_MILLIS, Long.toString(c.endedMillis())));
         }
+        downtime.ifPresent(each -> {
+            facts.addAll(List.of("cluster_down_ms", Long.toString(each.millis())));
+            turn.put(turn.state().suspensions().withDowntime(new Downtime(turn.now(), each.millis())));
+        });
         boolean lostGroups = restartedUnnoticed(turn, node, c) && turn.state().groups().countOwnedBy(c.node()) > 0;
         turn.event(lostGroups ? Severity.WARNING : Severity.INFO, EventCode.NODE_UP,
                 "nodes/" + c.node(), Optional.of(c.node()),
@@ -154,9 +162,14 @@ public final class NodeRules {
             case Evidence.Attests attests -> {
                 requireMajority(turn.state(), c, attests);
                 var witnesses = Verdicts.join(List.copyOf(attests.acceptors().keySet()));
-                yield loss(c, Proof.LEASE_OVER, attests.silentMillis() > 0
+                var why = attests.silentMillis() > 0
                         ? MessageCode.NO_HEARTBEAT_FOR.of(attests.silentMillis(), witnesses)
-                        : MessageCode.NO_HEARTBEAT.of(witnesses), attests.silentMillis());
+                        : MessageCode.NO_HEARTBEAT.of(witnesses);
+                yield loss(c, Proof.LEASE_OVER,
+                        attests.electionMillis() > 0
+                                ? MessageCode.AFTER_ELECTION.of(why, attests.electionMillis())
+                                : why,
+                        attests.silentMillis());
             }
             case Evidence.Dead dead when node.isUp() && isCommon(turn, node, dead) -> {
                 InterruptionEvents.leaseEnded(turn, c.node(), dead.reason());

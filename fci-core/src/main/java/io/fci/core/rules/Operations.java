@@ -1,5 +1,6 @@
 package io.fci.core.rules;
 
+import io.fci.core.state.Downtime;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
@@ -53,17 +54,27 @@ final class Operations {
                 ? Optional.<Operation>empty()
                 : turn.state().operation(group.operation().getAsLong());
         var since = last.filter(o -> o.isRunning() || whole && o.progress() instanceof Progress.Failed
-                && o.outage().millis().isEmpty()).map(o -> o.outage().from()).filter(OptionalLong::isPresent);
+                && o.outage().millis().isEmpty()).map(o -> outageFrom(turn, o)).filter(OptionalLong::isPresent);
         if (whole && from.isPresent() && since.isPresent()) {
             return OptionalLong.of(Math.min(from.getAsLong(), since.get().getAsLong()));
         }
-        return since.orElseGet(() -> from.isPresent() || !whole ? from : failedSince(group));
+        return since.orElseGet(() -> from.isPresent() || !whole ? from : failedSince(turn, group));
+    }
+
+    /// Cluster time leaves each downtime out, so an outage that spans one began that much earlier.
+    private static OptionalLong outageFrom(Turn turn, Operation operation) {
+        return operation.outage().from().stream()
+                .map(from -> from - downtimeAfter(turn, operation.course().started().clusterTime())).findFirst();
+    }
+
+    private static long downtimeAfter(Turn turn, long clusterTime) {
+        return turn.state().suspensions().downtimesAfter(clusterTime).mapToLong(Downtime::millis).sum();
     }
 
     /// Of what failed for good at once there was no operation.
-    private static OptionalLong failedSince(Group group) {
+    private static OptionalLong failedSince(Turn turn, Group group) {
         return group.resources().values().stream().filter(r -> r.phase() == ResourceState.Phase.FAILED)
-                .mapToLong(ResourceState::since).max();
+                .mapToLong(r -> r.since() - downtimeAfter(turn, r.since())).max();
     }
 
     /// Begins what is done to a node.
@@ -111,7 +122,7 @@ final class Operations {
     static void succeed(Turn turn, Group group) {
         running(turn, group).ifPresent(o -> {
             var outage = o.outage().from().isPresent() && group.desired() == Group.Desired.ONLINE
-                    ? OptionalLong.of(Math.max(0, turn.now() - o.outage().from().getAsLong()))
+                    ? OptionalLong.of(Math.max(0, turn.now() - outageFrom(turn, o).getAsLong()))
                     : OptionalLong.empty();
             turn.put(o.ended(missed(turn, o).map(turn::stored).<Progress>map(Progress.Failed::new).orElseGet(
                     Progress.Succeeded::new),

@@ -5,6 +5,7 @@ import static io.fci.core.command.Refusal.Reason.STALE;
 import io.fci.core.command.Command;
 import io.fci.core.command.Command.Report;
 import io.fci.core.placement.Verdicts;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
@@ -150,6 +151,8 @@ public final class ReportRules {
         return turn.state()
                 .operation(group.operation().orElse(-1))
                 .filter(o -> o.outage().millis().isPresent())
+                .filter(_ -> !(Feature.COPY_INCIDENTS.isIn(turn.state())
+                        && ChildGroups.isReplica(turn.state(), group.name())))
                 .map(o -> MessageCode.OUTAGE.of(o.outage().millis().getAsLong()))
                 .orElse(Message.none());
     }

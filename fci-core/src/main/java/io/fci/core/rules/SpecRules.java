@@ -47,7 +47,7 @@ public final class SpecRules {
         limits(wrong, self, spec);
         PlacementRules.check(wrong, self, spec);
         int beforeGraph = wrong.size();
-        GraphRules.check(wrong, self, spec);
+        GraphRules.check(wrong, state, self, spec);
         boolean graphIsRight = wrong.size() == beforeGraph;
         if (graphIsRight) {
             StorageRules.check(wrong, state, self, spec);

@@ -3,6 +3,7 @@ package io.fci.core.rules;
 import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
 
 import io.fci.core.state.Feature;
+import io.fci.core.state.FileSystem;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.MountOrder;
@@ -12,6 +13,7 @@ import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /// Refuses specifications that risk two writers on one disk, or that hide a mount. A risk that the stored group
@@ -35,8 +37,26 @@ final class StorageRules {
         if (Feature.STORAGE_RULES.isIn(state)) {
             var tolerated = state.group(self).map(group -> risks(group.spec())).orElse(List.of());
             risks(spec).stream().filter(risk -> !tolerated.contains(risk)).limit(MAX_REFUSALS)
-                    .forEach(risk -> wrong.add(refusal(self, risk)));
+                    .forEach(risk -> wrong.add(risk instanceof Unfenced(var resource, _)
+                            ? onEveryNode(state, self, spec, resource).orElseGet(() -> refusal(self, risk))
+                            : refusal(self, risk)));
         }
+    }
+
+    /// The refusal of unfenced storage in a group on every node, which can have no other takeover policy.
+    static Optional<Refused> onEveryNode(State state, GroupName self, GroupSpec spec, ResourceName resource) {
+        if (!spec.everyNode() || !Feature.EVERY_NODE_STORAGE_ADVICE.isIn(state)) {
+            return Optional.empty();
+        }
+        var share = "if it is a network share or local to each node, set safe_without_fencing on the resource";
+        var advice = switch (spec.resource(resource).orElseThrow().kind()) {
+            case FileSystem system when system.isOnDevice() ->
+                "mount the device with the option ro, or in a group that runs on one node";
+            case FileSystem _ -> share + "; otherwise mount it with the option ro";
+            default -> share;
+        };
+        return Optional.of(Refused.because(INVALID_FIELD, "every node would write to the storage of resource '"
+                + resource + "' of group '" + self + "'; " + advice, "field", "spec.safety.takeover"));
     }
 
     private static List<Risk> risks(GroupSpec spec) {

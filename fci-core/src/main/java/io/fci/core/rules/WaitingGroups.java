@@ -45,7 +45,8 @@ public final class WaitingGroups {
             if (choice.isPresent()) {
                 var begun = Operations.begin(turn, group, Kind.ONLINE, Cause.INITIAL_PLACEMENT,
                         MessageCode.NODE_BECAME_ELIGIBLE.of(group.name()), OptionalLong.empty());
-                if (!DeferredStarts.deferAfterRecovery(turn, begun, Optional.empty())) {
+                if (!DeferredStarts.deferAfterRecovery(turn, begun, Optional.empty())
+                        && !DeferredStarts.deferAfterBoot(turn, begun, choice.get())) {
                     Assignment.assign(turn, begun, choice.get());
                 }
             } else if (!reason.equals(why)) {

@@ -45,6 +45,11 @@ public final class ChildGroups {
         return node.isUp() && (node.pauseState().paused().isEmpty() || child.owner().isPresent());
     }
 
+    /// Whether it is a copy of replicated data. Clients do not notice its restart unless its group fails with it.
+    public static boolean isReplica(State state, GroupName name) {
+        return name.isChild() && state.group(name.root()).flatMap(root -> root.spec().role()).isPresent();
+    }
+
     public static GroupSpec spec(GroupSpec parent, NodeName node) {
         var resources = parent.role().map(role -> List.of(copy(role)))
                 .orElseGet(() -> parent.resources().stream().map(ChildGroups::pinned).toList());

@@ -13,19 +13,20 @@ import java.util.SortedSet;
 /// @param unitWarnings where its units behave differently on the owner than without FCI
 public record EpochState(Optional<Takeover> takeover, Optional<StopReason> obstacle,
         SortedSet<ResourceName> watchdogUnits, List<String> unitWarnings) {
-public static final EpochState NONE = new EpochState(Optional.empty(), Optional.empty(), Sorted.emptySet(), List.of());
-private static final int MAX_WARNINGS = 4;
-private static final int MAX_WARNING_CHARACTERS = 500;
+    public static final EpochState NONE = new EpochState(Optional.empty(), Optional.empty(), Sorted.emptySet(),
+            List.of());
+    private static final int MAX_WARNINGS = 4;
+    private static final int MAX_WARNING_CHARACTERS = 500;
 
     public EpochState {
         watchdogUnits = Sorted.copyOf(watchdogUnits);
-unitWarnings = List.copyOf(unitWarnings);
-}
+        unitWarnings = List.copyOf(unitWarnings);
+    }
 
-public static List<String> bounded(List<String> warnings) {
-return warnings.stream().limit(MAX_WARNINGS)
-.map(text -> Message.text(text).within(MAX_WARNING_CHARACTERS).legacyText()).toList();
-}
+    public static List<String> bounded(List<String> warnings) {
+        return warnings.stream().limit(MAX_WARNINGS)
+                .map(text -> Message.text(text).within(MAX_WARNING_CHARACTERS).legacyText()).toList();
+    }
 
     public EpochState withTakeover(Optional<Takeover> next) {
         return new EpochState(next, obstacle, watchdogUnits, unitWarnings);

@@ -4,7 +4,9 @@ package io.fci.core.state;
 /// generated from their comments.
 public enum EventCode {
     // Nodes
-    /// A node joined with a new lease incarnation. The fact `unnoticed_ms` is the time for which it was off without
+    /// A node joined with a new lease incarnation. After a restart of all nodes, the fact `cluster_down_ms` is the time
+    /// for which none ran.
+    /// The fact `unnoticed_ms` is the time for which it was off without
     /// being declared lost. Severity: info; warning if it had restarted with groups and nobody noticed, as after a
     /// power loss of all nodes.
     NODE_UP,
@@ -204,7 +206,7 @@ public enum EventCode {
     RESOURCE_UNLOCKED,
 
     // Replicated data
-    /// Commits now wait for a copy. Severity: info.
+    /// A copy has caught up, and confirms each new commit. Severity: info.
     COPY_JOINING,
     /// A copy has every commit. Severity: info.
     COPY_IN_SYNC,

@@ -179,7 +179,16 @@ public enum Feature {
     /// A drain may be refused while the cluster needs the node, and may end with the node's next boot.
     SAFE_DRAINS(5),
     /// An owner reports the limits that its units lose, and the services that they start outside the group.
-    UNIT_WARNINGS(5);
+    UNIT_WARNINGS(5),
+    /// The first node after a restart of the whole cluster reports its [Downtime]. Outages include that, and groups
+    /// wait briefly for their nodes.
+    CLUSTER_RESTARTS(5),
+    /// The loss of a node says how long it waited for the election of a leader.
+    ELECTION_DELAYS(5),
+    /// The failures of a replicated group and of its copies are one incident, and only the group has an outage.
+    COPY_INCIDENTS(5),
+    /// The refusal of writable storage in a group on every node does not advise a takeover policy.
+    EVERY_NODE_STORAGE_ADVICE(5);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

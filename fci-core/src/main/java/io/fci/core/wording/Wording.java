@@ -94,7 +94,7 @@ public final class Wording {
             case IS_BEHIND -> "had less data than {0}";
             case PRIMARY_FAILED -> "{0} stops on {1}, and the best eligible copy takes over: {2}";
             case COPY_ADOPTED -> "{0} has adopted the data on {1} as its first copy";
-            case COPY_JOINING -> "commits of {0} now wait for the copy on {1}";
+            case COPY_JOINING -> "the copy of {0} on {1} has caught up, and confirms each new commit";
             case COPY_IN_SYNC -> "the copy of {0} on {1} is in sync";
             case COPY_DROPPED -> "the copy of {0} on {1} was dropped because {2}";
             case PRIMARY_PREPARED ->
@@ -196,6 +196,8 @@ public final class Wording {
                     + " stop or start a single resource";
             case IS_UNATTENDED -> "has no working daemon: {0}";
             case START_AWAITS_OWNER -> "the start waits up to {1} s for its previous owner {0}";
+            case START_AWAITS_PREFERRED -> "the start waits up to {1} s for its preferred node {0}";
+            case AFTER_ELECTION -> "{0}, including {1} ms for the election of a leader";
             case START_AWAITS_RECOVERY -> "the start waits until a suspended node of the former cluster can no longer"
                     + " resume";
             case STARTS_HELD -> "no group starts for {0} ms, the longest lease and suspension limit, because a"

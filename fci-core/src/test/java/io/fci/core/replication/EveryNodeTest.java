@@ -10,15 +10,23 @@ import io.fci.core.health.ObservedHealth;
 import io.fci.core.health.ProblemCode;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.FileSystem;
+import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupRequirement;
 import io.fci.core.state.ResourceKind;
+import io.fci.core.state.ResourceName;
+import io.fci.core.state.ResourcePolicy;
+import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.Sorted;
 import io.fci.core.status.GroupStates;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A service on every node, and a group that follows one of its copies.
 class EveryNodeTest {
@@ -60,6 +68,7 @@ class EveryNodeTest {
 
     @Test
     void copiesWhoseGuardsDoNotRespondAreUnknownAndNotFailed() {
+        long online = cluster.state.events().lastEntry().getValue().wallMillis();
         cluster.state.nodes().values().forEach(node -> cluster.apply(new Command.ReportGuard(node.name(),
                 node.guard().orElseThrow().guardUuid(), Optional.of("its guard has not responded for 1 s"))));
 
@@ -70,6 +79,26 @@ class EveryNodeTest {
         assertThat(failure.reason()).isEqualTo(GroupFailure.Reason.OWNER_QUIET);
         assertThat(failure.message()).startsWith(
                 "it is not known to run on any node: a is in an unknown state (its guard has not responded for 1 s);");
+        assertThat(ObservedHealth.of(cluster.state).problems()).filteredOn(each -> each.message().startsWith("proxy "))
+                .singleElement().matches(each -> each.sinceWall() > online);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nas:/media, '', safe_without_fencing", "//nas/media, 'ro,rw', safe_without_fencing",
+            "/dev/sdb, '', mount the device with the option ro"})
+    void theRefusalOfWritableStorageGivesAdviceThatWorks(String device, String options, String advice) {
+        assertThat(mount(new FileSystem(device, "/srv", "auto", options, false, false)).toString()).contains(advice)
+                .doesNotContain("TAKEOVER");
+        boolean share = !device.startsWith("/dev/");
+        assertThat(mount(new FileSystem(device, "/srv", "auto", share ? options : "ro", false, share)))
+                .isInstanceOf(Outcome.Accepted.class);
+    }
+
+    private Outcome mount(FileSystem system) {
+        var spec = ToyCluster.process("/bin/v1").withEveryNode(true).withResources(
+                List.of(new ResourceSpec(new ResourceName("media"), List.of(), ResourcePolicy.DEFAULT, system)));
+        return cluster
+                .apply(new Command.CreateGroup(new GroupName("media"), spec, Sorted.empty(), Group.Desired.ONLINE));
     }
 
     @Test

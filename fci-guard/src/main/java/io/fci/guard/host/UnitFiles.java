@@ -280,9 +280,9 @@ public record UnitFiles(Path root) {
         var files = new ArrayList<Path>();
         try (var entries = Files.newDirectoryStream(directory, glob)) {
             entries.forEach(files::add);
-} catch (NoSuchFileException removed) {
-return List.of();
-}
+        } catch (NoSuchFileException removed) {
+            return List.of();
+        }
         files.sort(null);
         return files;
     }

@@ -124,7 +124,7 @@ public final class UnitPlanner {
             limits.lost.forEach(limit -> notes.add("lost " + service + " " + limit));
         }
         for (var unit : Stream.concat(Stream.of(resource), services.stream()).distinct().toList()) {
-            outside(unit, services).forEach((other, key) -> notes.add("outside " + other + " " + key + "=" ));
+            outside(unit, services).forEach((other, key) -> notes.add("outside " + other + " " + key + "="));
         }
         notes.stream().limit(MAX_NOTES).forEach(lines::add);
         return lines;

@@ -169,7 +169,7 @@ public final class GuardCodec {
             case ProbeRequest.IdentifyStorage r -> storage(out.tag(6), r.storage());
             case ProbeRequest.IdentifyUnit r -> out.tag(7).text(r.unit());
             case ProbeRequest.PlanUnit r -> out.tag(12).text(r.unit());
-case ProbeRequest.FindLinkFault r -> out.tag(8).text(r.name());
+            case ProbeRequest.FindLinkFault r -> out.tag(8).text(r.name());
             case ProbeRequest.Ping r -> out.tag(9).text(r.literal()).i32(r.limitMillis());
         }
     }
@@ -202,7 +202,7 @@ case ProbeRequest.FindLinkFault r -> out.tag(8).text(r.name());
             case 10 -> new ProbeRequest.IdentifyProcess(spawn(in));
             case 11 -> new ProbeRequest.IdentifyListeners(spawn(in));
             case 12 -> new ProbeRequest.PlanUnit(in.text());
-default -> throw new WireException("unknown kind of probe");
+            default -> throw new WireException("unknown kind of probe");
         };
     }
 

@@ -123,7 +123,7 @@ public final class GroupWriter {
         return status(state, group, group.spec().resources())
                 .addAllObstacles(obstacles(state, group.name(), group.spec()))
                 .addAllSpecWarnings(warnings(group.spec()))
-.addAllSpecWarnings(unitWarnings(representative(state, group).epochState().unitWarnings()))
+                .addAllSpecWarnings(unitWarnings(representative(state, group).epochState().unitWarnings()))
                 .setSuspension(SuspensionWriter.write(state, group)).build();
     }
 

@@ -75,7 +75,7 @@ public final class Validation {
                 response.addAllSpecWarnings(GroupWriter.warnings(looked.spec()));
                 response.addAllSpecWarnings(GroupWriter.sharedProbePorts(state, name, group.getSpec(), List.of()));
                 response.addAllSpecWarnings(site.wire().unitWarnings(looked.spec()));
-response.addAllSpecWarnings(starts ? List.of() : site.wire().warnings(looked.spec()));
+                response.addAllSpecWarnings(starts ? List.of() : site.wire().warnings(looked.spec()));
             }
         }
         return response.addAllObjections(objections).build();

@@ -52,6 +52,7 @@ final class NodeCommandCodec {
                 .setTunnels(c.tunnels())
                 .setOtherMachine(c.otherMachine())
                 .setEndedMillis(c.endedMillis());
+        c.downtime().map(SuspensionStateCodec::encode).ifPresent(out::setDowntime);
         c.teardown().map(TeardownCodec::encode).ifPresent(out::setTeardown);
         return out.build();
     }
@@ -62,7 +63,8 @@ final class NodeCommandCodec {
                 at.natural("previous_incarnation", in.getPreviousIncarnation()), in.getProfile(), in.getConcernsList(),
                 in.getNetworksList(), in.getTunnels(),
                 at.optional("teardown", in.hasTeardown(), in.getTeardown(), TeardownCodec::decode),
-                at.natural("ended_millis", in.getEndedMillis()), in.getOtherMachine());
+                at.natural("ended_millis", in.getEndedMillis()), in.getOtherMachine(),
+                at.optional("downtime", in.hasDowntime(), in.getDowntime(), SuspensionStateCodec::downtime));
     }
 
     static EntryProto.ReportGuard encode(Command.ReportGuard c) {
@@ -127,7 +129,8 @@ final class NodeCommandCodec {
         var out = EntryProto.Evidence.newBuilder();
         switch (evidence) {
             case Evidence.Attests attests -> {
-                var attest = EntryProto.Attests.newBuilder().setSilentMillis(attests.silentMillis());
+                var attest = EntryProto.Attests.newBuilder().setSilentMillis(attests.silentMillis())
+                        .setElectionMillis(attests.electionMillis());
                 attests.acceptors()
                         .forEach((acceptor, incarnation) -> attest.addAcceptors(EntryProto.Attests.Attest.newBuilder()
                                 .setAcceptor(acceptor.value())
@@ -163,7 +166,8 @@ final class NodeCommandCodec {
             place.known(attest);
             return NODE.apply(attest.getAcceptor(), place.in("acceptor"));
         }, (attest, place) -> place.natural("incarnation", attest.getIncarnation())),
-                at.natural("silent_millis", in.getSilentMillis()));
+                at.natural("silent_millis", in.getSilentMillis()),
+                at.natural("election_millis", in.getElectionMillis()));
     }
 
     private static NodeName node(String name, At at) {

@@ -46,7 +46,7 @@ final class SuspensionCodec {
             case Command.ReportWatchdogUnits c -> out.setReportWatchdogUnits(SuspensionProto.ReportWatchdogUnits
                     .newBuilder().setNode(c.node().value()).setIncarnation(c.incarnation()).setGroup(c.group().value())
                     .setEpoch(c.epoch()).addAllUnits(c.units().stream().map(ResourceName::value).toList())
-.addAllWarnings(c.warnings()));
+                    .addAllWarnings(c.warnings()));
             case Command.ReportUnattended c -> out.setReportUnattended(SuspensionProto.ReportUnattended.newBuilder()
                     .setNode(c.node().value()).setIncarnation(c.incarnation()).setReason(encode(c.reason()))
                     .setDetail(c.detail()));
@@ -81,7 +81,7 @@ final class SuspensionCodec {
         return new Command.ReportWatchdogUnits(NODE.apply(in.getNode(), at.in("node")),
                 at.natural("incarnation", in.getIncarnation()), GROUP.apply(in.getGroup(), at.in("group")),
                 at.natural("epoch", in.getEpoch()), new TreeSet<>(at.list("units", in.getUnitsList(), RESOURCE)),
-in.getWarningsList());
+                in.getWarningsList());
     }
 
     static Command decode(SuspensionProto.ReportUnattended in, At at) {
@@ -122,7 +122,7 @@ in.getWarningsList());
         epoch.takeover().map(SpecCodec::encode).ifPresent(out::setTakeover);
         epoch.obstacle().map(StopReason::name).ifPresent(out::setObstacle);
         epoch.watchdogUnits().forEach(unit -> out.addWatchdogUnits(unit.value()));
-return out.addAllUnitWarnings(epoch.unitWarnings()).build();
+        return out.addAllUnitWarnings(epoch.unitWarnings()).build();
     }
 
     static EpochState decode(SuspensionProto.EpochState in, At at) {
@@ -132,6 +132,6 @@ return out.addAllUnitWarnings(epoch.unitWarnings()).build();
                         (takeover, _) -> SpecCodec.decode(takeover, in.getTakeoverValue(), at)),
                 at.optional("obstacle", in.hasObstacle(), in.getObstacle(), STOP_REASON),
                 new TreeSet<>(at.list("watchdog_units", in.getWatchdogUnitsList(), RESOURCE)),
-in.getUnitWarningsList());
+                in.getUnitWarningsList());
     }
 }

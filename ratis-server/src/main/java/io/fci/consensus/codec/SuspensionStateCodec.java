@@ -2,6 +2,7 @@ package io.fci.consensus.codec;
 
 import static io.fci.consensus.codec.SpecCodec.NODE;
 
+import io.fci.core.state.Downtime;
 import io.fci.core.state.Interruption;
 import io.fci.core.state.SuspensionState;
 import io.fci.proto.journal.SuspensionProto;
@@ -14,7 +15,8 @@ final class SuspensionStateCodec {
     private SuspensionStateCodec() {}
 
     static SuspensionProto.SuspensionState encode(SuspensionState state) {
-        var out = SuspensionProto.SuspensionState.newBuilder().setStartsFrom(state.startsFrom());
+        var out = SuspensionProto.SuspensionState.newBuilder().setStartsFrom(state.startsFrom())
+                .addAllDowntimes(state.downtimes().stream().map(SuspensionStateCodec::encode).toList());
         state.pending().forEach(each -> out.addPendingBuilder().setKind(each.kind().name())
                 .setNode(each.node().value()).setReason(SuspensionCodec.encode(each.reason())).setMillis(each.millis())
                 .setFrozenGroups(each.frozenGroups()).setDetail(each.detail()).setReportedAt(each.reportedAt()));
@@ -29,7 +31,8 @@ final class SuspensionStateCodec {
         return new SuspensionState(at.list("pending", in.getPendingList(), SuspensionStateCodec::interruption),
                 at.list("reports", in.getReportsList(), SuspensionStateCodec::report),
                 at.optional("lowered", in.hasLowered(), in.getLowered(), SuspensionStateCodec::lowered),
-                at.natural("starts_from", in.getStartsFrom()));
+                at.natural("starts_from", in.getStartsFrom()),
+                at.list("downtimes", in.getDowntimesList(), SuspensionStateCodec::downtime));
     }
 
     private static Interruption interruption(SuspensionProto.SuspensionState.Interruption in, At at) {
@@ -49,5 +52,14 @@ final class SuspensionStateCodec {
     private static SuspensionState.LoweredLimit lowered(SuspensionProto.SuspensionState.LoweredLimit in, At at) {
         at.known(in);
         return new SuspensionState.LoweredLimit(at.natural("millis", in.getMillis()), at.natural("at", in.getAt()));
+    }
+
+    static SuspensionProto.Downtime encode(Downtime downtime) {
+        return SuspensionProto.Downtime.newBuilder().setAt(downtime.at()).setMillis(downtime.millis()).build();
+    }
+
+    static Downtime downtime(SuspensionProto.Downtime in, At at) {
+        at.known(in);
+        return new Downtime(at.natural("at", in.getAt()), at.natural("millis", in.getMillis()));
     }
 }

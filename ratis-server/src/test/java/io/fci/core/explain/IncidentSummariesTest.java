@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.core.ScenarioChanges;
 import io.fci.core.explain.Incident.Kind;
 import io.fci.core.explain.Incident.Outcome;
+import io.fci.core.health.ObservedHealth;
+import io.fci.core.health.Problem;
+import io.fci.core.state.Downtime;
 import io.fci.core.state.EventCode;
+import io.fci.core.state.Moment;
+import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -182,5 +187,29 @@ class IncidentSummariesTest {
         var trimmed = state.toBuilder().operations(state.operations().without(first)).build();
 
         assertThat(IncidentSummaries.latest(trimmed, 1)).singleElement().matches(Incident::partial);
+    }
+
+    @Test
+    void theFailuresOfAReplicatedGroupAndOfItsCopiesAreOneIncident() {
+        after("group db resources pg=postgresql:a ip=10.77.0.51/24<-pg", "settle db");
+        assertThat(only("report db@b pg failed \"exit 1\"", "online-all db@b").outageMillis()).isEmpty();
+        var down = only("report db@c pg failed \"exit 1\"", "report db@a pg failed \"exit 1\"",
+                "report db pg failed \"exit 1\"", "online-all db@a");
+        assertThat(down.summary()).contains("not yet online: db,").doesNotContain("back online", "outage");
+        assertThat(only("advance 5s", "settle db").outageMillis().orElseThrow()).isGreaterThanOrEqualTo(5_000);
+    }
+
+    @Test
+    void aDowntimeIsMeasuredOnlyIfTheQuorumWasGoneAndKeepsTheDateOfAProblem() {
+        var self = new NodeName("a");
+        var state = after("group own owners a resources app", "online-all own", "dead a");
+        var last = state.nodes().get(self).lease().since();
+        var now = new Moment(last.clusterTime() + 2_000, last.wall() + 62_000);
+        assertThat(Downtime.measure(state, self, now.wall(), now)).isEmpty();
+        assertThat(Downtime.measure(after("shutdown b keep"), self, now.wall(), now)).map(Downtime::millis)
+                .contains(60_000L);
+        assertThat(ObservedHealth.of(after("advance 1s", "boot 60 b")).problems())
+                .filteredOn(problem -> problem.message().startsWith("own ")).singleElement()
+                .extracting(Problem::sinceWall).isEqualTo(last.wall());
     }
 }

@@ -8,13 +8,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.core.Cluster;
 import io.fci.core.command.Command;
 import io.fci.core.command.Entry;
+import io.fci.core.command.Evidence;
 import io.fci.core.command.Proposal;
 import io.fci.core.liveness.Doubts.Deed;
+import io.fci.core.state.Feature;
 import io.fci.core.state.NodeName;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// n1 leads, and the acceptors report on n3.
 class LossDetectionTest {
@@ -74,6 +79,23 @@ class LossDetectionTest {
         assertThat(new Silences(state, new TreeMap<>(), 0)
                 .sinceLastHeard(List.of(new Doubts.Said(N1, 1, 11_000, 0), new Doubts.Said(N2, 1, 11_000, 0))))
                 .isEqualTo(57_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 0", "13000, 13000"})
+    void aSlowElectionIsPartOfTheEvidence(long electionMillis, long reported) {
+        var state = Cluster.apply(log.state(),
+                new Entry(0, 0, List.of(Proposal.of(new Command.RaiseLevel(Feature.NEWEST))))).state();
+        long elected = MINUTE + electionMillis * 1_000_000;
+        for (var acceptor : List.of(N1, N2)) {
+            detector.silent(state, new Doubts.Leadership(Optional.of(N3), false, 1), subject, report(acceptor, MINUTE));
+        }
+        for (var acceptor : List.of(N1, N2)) {
+            detector.attest(state, subject,
+                    new Doubts.Said(acceptor, report(acceptor, 0).a(), electionMillis + 500, elected));
+        }
+        var loss = (Deed.Propose) detector.due(state, Set.of(), elected).getFirst();
+        assertThat(((Evidence.Attests) loss.evidence()).electionMillis()).isEqualTo(reported);
     }
 
     private List<Deed> silent(NodeName acceptor, long now) {
