@@ -80,5 +80,9 @@ interface DriverVerbs {
     void waitFor(List<String> dataIds) throws IOException, InterruptedException;
 
     /// The server has exited before its first answer. The daemon starts it again.
-    default void startFailed(List<String> command) throws InterruptedException {}
+    ///
+/// @return a probable cause
+    default Optional<String> startFailed(List<String> command) throws InterruptedException {
+        return Optional.empty();
+    }
 }

@@ -30,7 +30,10 @@ final class RedisConversion {
     }
 
     /// Empty if the server, which has just started, has loaded its newest data.
-    static Optional<RedisConversion> needed(RedisClient redis, RedisSettings settings, RedisPositionFile recorded)
+///
+/// @param owned the data is this group's, so no other server has written since `recorded`
+    static Optional<RedisConversion> needed(RedisClient redis, RedisSettings settings, RedisPositionFile recorded,
+            boolean owned)
             throws IOException {
         var directory = Path.of(redis.setting("dir"));
         var dump = directory.resolve(redis.setting("dbfilename"));
@@ -39,14 +42,17 @@ final class RedisConversion {
         var log = (end.sequence() == 0 ? base : end.file(base)).toFile();
         boolean dumpIsNewer = dump.toFile().lastModified() >= log.lastModified();
         if (settings.appendFile().isEmpty()) {
-            // A newer dump is from a clean stop, or is a backup that somebody has put there.
-            return settings.snapshots() && recorded.describes(Optional.of(end)) && !dumpIsNewer
+            // Even a newer dump may lack the position, or the writes that arrived while it was saved.
+            return settings.snapshots() && recorded.describes(Optional.of(end)) && (owned || !dumpIsNewer)
                     ? Optional.of(new RedisConversion(redis, false))
                     : Optional.empty();
         }
         boolean neverWritten = end.sequence() <= 1 && log.length() == 0 && !RedisFiles.hasKeys(redis.info());
         boolean outdated = !recorded.histories().isEmpty() && recorded.appended().isEmpty() && dumpIsNewer;
-        return (neverWritten || outdated) && !recorded.describes(Optional.of(end)) && isDump(dump)
+        // An empty file that the record describes stands for an empty database, unless it has been created again.
+        boolean unknown = !recorded.describes(Optional.of(end))
+                || log.lastModified() > directory.resolve(RedisPositionFile.NAME).toFile().lastModified();
+        return ((neverWritten && unknown) || outdated) && isDump(dump)
                 ? Optional.of(new RedisConversion(redis, true))
                 : Optional.empty();
     }
@@ -78,7 +84,9 @@ final class RedisConversion {
         }
         if (!writing && (requestedAt.isEmpty() || now - requestedAt.getAsLong() >= RETRY_MILLIS)) {
             // Redis itself repeats a first rewrite that has failed.
-            redis.pipeline(List.of(toAppendOnly ? List.of("CONFIG", "SET", "appendonly", "yes") : List.of("BGSAVE")));
+            redis.pipeline(toAppendOnly
+                    ? List.of(List.of("CONFIG", "SET", "appendonly", "yes"))
+                    : RedisFiles.withoutLink(redis, "BGSAVE"));
             requestedAt = OptionalLong.of(now);
         }
         throw new IOException("appendonly has changed, and Redis " + (failed ? "cannot write" : "is writing")

@@ -41,11 +41,15 @@ final class RedisFiles {
             setUnloadedDumpAside();
         }
         if (hasKeys) {
-            // Without this setting, a replica that has no link refuses the command.
-            redis.slowPipeline(SAVE_TIMEOUT, List.of(List.of("CONFIG", "SET", SERVE_STALE, "yes"), List.of("SAVE"),
-                    List.of("CONFIG", "SET", SERVE_STALE, redis.setting(SERVE_STALE))));
+            redis.slowPipeline(SAVE_TIMEOUT, withoutLink(redis, "SAVE"));
             DurableFile.sync(Files.createLink(freeNameBeside(dump), dump).getParent());
         }
+    }
+
+    /// A pipeline for a command that a replica without a link may be configured to refuse.
+    static List<List<String>> withoutLink(RedisClient redis, String command) throws IOException {
+        return List.of(List.of("CONFIG", "SET", SERVE_STALE, "yes"), List.of(command),
+                List.of("CONFIG", "SET", SERVE_STALE, redis.setting(SERVE_STALE)));
     }
 
     /// With `appendonly`, Redis ignores its dump, and overwrites it with the next snapshot.

@@ -99,6 +99,9 @@ record RedisSettings(Optional<Path> appendFile, boolean snapshots, boolean stops
             faults.add(CopyFacts.Fault.REFUSES_WRITES);
             remarks.add(why);
         });
+        if ("1".equals(info.get("master_sync_in_progress"))) {
+            remarks.add("it is receiving all of the primary's data");
+        }
         unloadedDump.ifPresent(
                 dump -> remarks.add("its append-only file did not have its last data, and Redis then loads no"
                         + " snapshot; that is kept as " + dump));

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Removes the zeros that a power failure can leave at the end of an append-only file, in place of its unsynced writes.
@@ -24,17 +25,21 @@ final class RedisTailRepair {
 
     /// @param command of a server that has exited during its start
     /// @param owner the beginning of the ID file of this copy; other data is left alone
-    static void run(List<String> command, Path socket, String owner) throws IOException, InterruptedException {
+    /// @return the data directory; empty if the server does not start without data either
+    static Optional<Path> run(List<String> command, Path socket, String owner)
+            throws IOException, InterruptedException {
         Files.deleteIfExists(socket);
         var server = new ProcessBuilder(Stream.concat(command.stream(), WITHOUT_DATA.stream()).toList())
                 .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
         try {
             for (int polls = 0; polls < MAX_POLLS && !server.waitFor(POLL); polls++) {
                 if (Files.exists(socket)) {
-                    repair(new RedisClient(socket), owner);
-                    return;
+                    var redis = new RedisClient(socket);
+                    repair(redis, owner);
+                    return Optional.of(Path.of(redis.setting("dir")));
                 }
             }
+            return Optional.empty();
         } finally {
             ServerProcess.kill(server.toHandle());
         }

@@ -125,10 +125,10 @@ final class RedisVerbs implements DriverVerbs {
     private void requireNewestData(Map<String, String> info, RedisSettings current, Path place, String writer)
             throws IOException {
         var needed = RedisConversion.needed(redis, current,
-                RedisPositionFile.parse(DurableFile.read(place.resolve(RedisPositionFile.NAME)), writer));
+                RedisPositionFile.parse(DurableFile.read(place.resolve(RedisPositionFile.NAME)), writer), hasData);
         if (needed.isPresent()) {
             if (RedisFiles.hasKeys(info)) {
-                // The decision rests on modification times, which a restore may have preserved.
+                // It may be a backup that somebody has put there.
                 new RedisFiles(redis).keepLoadedFiles();
             }
             conversion = needed;
@@ -275,11 +275,12 @@ final class RedisVerbs implements DriverVerbs {
     }
 
     @Override
-    public void startFailed(List<String> command) throws InterruptedException {
+    public Optional<String> startFailed(List<String> command) throws InterruptedException {
         try {
-            RedisTailRepair.run(command, socket, owner());
+            return RedisTailRepair.run(command, socket, owner()).flatMap(OutsideRedis::describe);
         } catch (IOException e) {
             System.err.println("fci-copy: cannot check the append-only file: " + e.getMessage());
+            return Optional.empty();
         }
     }
 

@@ -84,10 +84,8 @@ public final class VerbDriver implements CopyDriver {
         try {
             server.requireAlive();
         } catch (CopyFailure e) {
-            if (!answered) {
-                verbs.startFailed(command);
-            }
-            throw e;
+            var cause = answered ? Optional.<String>empty() : verbs.startFailed(command);
+            throw cause.map(text -> new CopyFailure(e.getMessage() + "; " + text)).orElse(e);
         }
         if (!promoted && seen.run.equals(goal.retiredRun())) {
             seen.run = CopyObservation.randomId();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.copy.driver.DurableFile;
 import io.fci.copy.testing.Await;
+import io.fci.copy.testing.Installation;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
 import io.fci.core.replication.CopyGoal;
@@ -112,6 +113,29 @@ class RedisPositionTest {
         assertRestartsWith(before, "1", "first", "second", "third");
     }
 
+    @Test
+    void theAppendOnlyFileWinsOverALaterSnapshotWithoutAPosition() throws Exception {
+        start(RedisGroup.Persistence.APPEND_ONLY);
+        var before = offer(n1);
+        n1.stop();
+        assertRestartsWith(before, "1", "first", "second");
+        group.set(n1, "appendonly no", "replica-serve-stale-data no");
+        assertThat(offer(n1.start())).isEqualTo(before);
+    }
+
+    @Test
+    void aSnapshotIsRestoredIntoAGroupThatHasNeverWritten() throws Exception {
+        group.createData(n2, "restored");
+        group.use(RedisGroup.Persistence.APPEND_ONLY, n1);
+        n1.start().adopt();
+        group.promote(n1);
+        n1.stop();
+        Installation.run("cp", n2.disk.resolve("dump.rdb"), n1.disk);
+        Installation.run("rm", "-r", n1.disk.resolve("appendonlydir"));
+        n1.start().seal();
+        assertThat(group.keys(n1)).containsExactly("restored");
+    }
+
     /// The second start loads the files that the first has written.
     private void assertRestartsWith(CopyPosition position, String aofEnabled, String... keys) throws Exception {
         for (int starts = 0; starts < 2; starts++) {
@@ -200,5 +224,15 @@ class RedisPositionTest {
         }
         assertThat(former.getFirst().contains(former.getLast())).isTrue();
         assertThat(former.getLast().contains(former.getFirst())).isFalse();
+    }
+
+    @Test
+    void aFailedStartNamesAServerThatWasStartedByHand() throws Exception {
+        Installation.run(Installation.asUser(), "redis-server", n1.directory.resolve("redis.conf"), "--bind",
+                n1.address,
+                "--daemonize", "yes", "--pidfile", n1.directory.resolve("pid"));
+        group.awaitAnswer(n1);
+        n1.start().order(new CopyGoal.Seal());
+        assertThat(n1.awaitExit()).contains("Redis also runs outside FCI");
     }
 }
