@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -292,8 +293,11 @@ class UnitsIT {
 
     @Test
     void theStepsOfAJobMoveWithItAndKeepTheLimitsOfTheirSlices() {
-        assertThat(machines.on("n1", "fci create dump --unit dump.timer --preferred n1").orFail().err())
-                .contains("OnFailure=app.service", "CPUWeight= of batch.slice").doesNotContain("OnSuccess");
+        var create = "fci create dump --unit dump.timer --preferred n1 --request-id " + UUID.randomUUID();
+        for (var attempt : List.of("first", "repeated")) {
+            assertThat(machines.on("n1", create).orFail().err()).as(attempt)
+                    .contains("OnFailure=app.service", "CPUWeight= of batch.slice").doesNotContain("OnSuccess");
+        }
         awaitJobOnlyOn("n1");
         assertThat(run("n1", "systemctl show -p ControlGroup,IPAddressDeny,TasksMax copy"))
                 .contains("/fci-dump.", "0.0.0.0/0", "TasksMax=77");

@@ -158,6 +158,11 @@ public final class FciServer implements AutoCloseable {
     /// What nearly every part needs.
     private record Shared(PeerNetwork network, RaftJournal journal, GuardLink guard, FenceAgents agents,
             Printed printed, Stock stock, ClientNetworks networks, UnitStates units, LocalCopies copies) {
+        GuardProbes probes() {
+            return new GuardProbes(guard,
+                    () -> journal.state().groups().values().stream().flatMap(group -> group.spec().units()));
+        }
+
         Optional<Credentials> credentials() {
             return network.credentials();
         }
@@ -205,7 +210,7 @@ public final class FciServer implements AutoCloseable {
                 shared.networks(), new ClusterHosts(shared.network().directory(), journal::state),
                 new EarlyProbes(config.node(), journal::state, shared.guard(), clock, Thread::startVirtualThread),
                 new NodeProbePorts(config.addresses()), shared.copies(), shared.units(),
-                new GuardProbes(shared.guard()));
+                shared.probes());
         var duplicates = new DuplicateClaims(shared.network().directory(),
                 node -> journal.state().node(node).filter(Node::isUp).isPresent(),
                 // While this node holds a lease, a quorum works and soon declares a member lost that holds none.
@@ -357,7 +362,7 @@ public final class FciServer implements AutoCloseable {
                         new SightService(clusterId, shared.guard()),
                         setup.joinService(), setup.nodeService(),
                         new NeedsService(clusterId, shared.stock()),
-                        new CopiesService(clusterId, shared.copies(), new GuardProbes(shared.guard())),
+                        new CopiesService(clusterId, shared.copies(), shared.probes()),
                         new OutputService(clusterId, shared.printed()),
                         new OcfAgentsService(clusterId, InstalledAgents.ofThisMachine()))));
     }
@@ -425,12 +430,12 @@ public final class FciServer implements AutoCloseable {
         shared.networks().start(life::network, ending::because);
         observers.add(keep(new Inspection(config.node(), shared.journal(), shared.stock(), clock,
                 ending::because))::start);
-        var probes = keep(new ProbeLoop(config.node(), shared.journal(), new GuardProbes(shared.guard()),
+        var probes = keep(new ProbeLoop(config.node(), shared.journal(), shared.probes(),
                 shared.units(), timers, ending::because));
         monitor.beforeRelease(probes::withProbes);
         monitor.beforeRestart(probes::restartObstacle);
         keep(new WatchdogUnitReporter(config.node(), shared.journal(), shared.units()::hasWatchdog,
-                new GuardProbes(shared.guard())::unitWarnings, ending::because));
+                shared.probes()::unitWarnings, ending::because));
         keep(new Telling(config.node(), clusterId, shared.journal(), shared.network(), clock, ending::because));
         observers.add(keep(new Sights(config.node(), shared.journal(), shared.guard(), clock, others,
                 Hardware::ofThisMachine, ending::because))::start);
@@ -440,7 +445,7 @@ public final class FciServer implements AutoCloseable {
         if (config.witness()) {
             return Optional.empty();
         }
-        var checker = keep(new MachineChecker(config.node(), new GuardProbes(shared.guard())));
+        var checker = keep(new MachineChecker(config.node(), shared.probes()));
         return Optional
                 .of(keep(new RequirementLoop(config.node(), shared.journal(), checker, timers, ending::because)));
     }

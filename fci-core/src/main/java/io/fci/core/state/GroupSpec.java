@@ -229,6 +229,12 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
         return priority > 0;
     }
 
+    /// The names of its systemd units.
+    public Stream<String> units() {
+        return resources.stream().map(ResourceSpec::kind)
+                .flatMap(kind -> kind instanceof ResourceKind.SystemdUnit(var unit) ? Stream.of(unit) : Stream.empty());
+    }
+
     public boolean mayRunOn(NodeName node) {
         return !everyNode && lists(node);
     }

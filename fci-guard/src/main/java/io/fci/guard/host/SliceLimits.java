@@ -44,7 +44,7 @@ final class SliceLimits {
 
     SliceLimits(UnitFiles files, String service) throws IOException {
         this.files = files;
-        this.own = files.section(service, "Service");
+        this.own = files.sectionWithAliases(service, "Service");
         // The root slice and FCI's own still contain the service.
         var name = UnitFiles.stem(sliceOf(service));
         while (!name.isEmpty() && !name.equals("-") && !name.equals("fci")) {
@@ -59,6 +59,11 @@ final class SliceLimits {
         }
         for (var key : keys) {
             carry(key);
+        }
+        if (settings.stream().anyMatch(line -> line.startsWith("Memory")) && own.last("MemoryMax").isEmpty()
+                && !own.last("MemoryLimit").isEmpty()) {
+            // Those settings disable the old name. A slice's lower value follows, and wins.
+            settings.addFirst("MemoryMax=" + own.last("MemoryLimit"));
         }
     }
 

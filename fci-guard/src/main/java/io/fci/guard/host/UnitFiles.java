@@ -179,7 +179,21 @@ public record UnitFiles(Path root) {
     }
 
     UnitSection section(String unit, String name) throws IOException {
-        return UnitSection.read(definition(unit), name);
+        return UnitSection.read(definition(unit, List.of()), name);
+    }
+
+    /// Includes the drop-ins of its aliases, for which it has to list every directory.
+    UnitSection sectionWithAliases(String unit, String name) throws IOException {
+        var aliases = new ArrayList<String>();
+        for (var directory : DIRECTORIES) {
+            for (var dropIns : list(root.resolve(directory), "*.service.d")) {
+                var other = stem(dropIns.getFileName().toString());
+                if (resolveAlias(other.replace("@.", "@" + instance(unit) + ".")).equals(unit)) {
+                    aliases.add(other);
+                }
+            }
+        }
+        return UnitSection.read(definition(unit, aliases), name);
     }
 
     /// The defaults of systemd itself.
@@ -222,13 +236,14 @@ public record UnitFiles(Path root) {
     }
 
     /// The unit file and its drop-ins, in the order in which systemd applies them.
-    private List<Path> definition(String unit) throws IOException {
+    private List<Path> definition(String unit, List<String> aliases) throws IOException {
         var names = new ArrayList<>(unit.contains("@") ? List.of(unit, template(unit)) : List.of(unit));
         var type = unit.substring(unit.lastIndexOf('.') + 1);
         var prefix = stem(unit).replaceFirst("@.*", "");
         for (int dash = prefix.lastIndexOf('-'); dash > 0; dash = prefix.lastIndexOf('-', dash - 1)) {
             names.add(prefix.substring(0, dash + 1) + "." + type);
         }
+        names.addAll(aliases);
         names.add(type);
         var files = dropIns(DIRECTORIES, names);
         files.removeIf(file -> file.endsWith(OWN_DROP_IN));

@@ -9,7 +9,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -26,8 +25,11 @@ public final class UnitPlanner {
     private static final int MAX_NOTES = 32;
 
     private final UnitFiles files;
+    private final List<String> claimed;
 
-    public UnitPlanner(Path root) {
+    /// @param claimed the units that are resources of any group
+    public UnitPlanner(Path root, List<String> claimed) {
+        this.claimed = claimed;
         this.files = new UnitFiles(root);
     }
 
@@ -40,6 +42,9 @@ public final class UnitPlanner {
         }
         var users = usersOf(services);
         var shared = new HashSet<String>();
+        for (var other : claimed) {
+            shared.add(files.service(other));
+        }
         while (true) {
             var chain = chain(first, shared);
             // A step that leaves the chain becomes an outside user of the later ones.
@@ -52,7 +57,7 @@ public final class UnitPlanner {
     private List<String> chain(String first, Set<String> excluded) throws IOException {
         var chain = new ArrayList<>(List.of(first));
         for (int i = 0; i < chain.size(); i++) {
-            for (var next : named(chain.get(i), List.of(ON_SUCCESS))) {
+            for (var next : named(chain.get(i), files.sectionWithAliases(chain.get(i), "Unit"), List.of(ON_SUCCESS))) {
                 if (chain.size() < MAX_SERVICES && !chain.contains(next) && !excluded.contains(next)
                         && canContain(next)) {
                     chain.add(next);
@@ -74,25 +79,26 @@ public final class UnitPlanner {
         var names = files.names();
         names.addAll(services);
         for (var name : names) {
-            var used = named(name, STARTING_KEYS);
-            files.target(name).ifPresent(used::add);
-            used.retainAll(services);
-            for (var service : used) {
-                users.get(service).add(files.resolveAlias(name));
+            for (var used : named(name, files.section(name, "Unit"), STARTING_KEYS)) {
+                addUser(users, used, name);
             }
         }
         for (var link : files.links()) {
-            Optional.ofNullable(users.get(link.getFileName().toString())).ifPresent(all -> all.add(linker(link)));
+            addUser(users, link.getFileName().toString(), UnitFiles.stem(link.getParent().getFileName().toString()));
         }
         return users;
     }
 
-    private static String linker(Path link) {
-        return UnitFiles.stem(link.getParent().getFileName().toString());
+    /// A timer, path or socket uses its service only if something starts it in turn.
+    private void addUser(Map<String, Set<String>> users, String used, String user) throws IOException {
+        var triggered = files.target(used);
+        var known = users.get(triggered.orElse(used));
+        if (known != null) {
+            known.add(triggered.isPresent() ? used : files.resolveAlias(user));
+        }
     }
 
-    private Set<String> named(String unit, List<String> keys) throws IOException {
-        var section = files.section(unit, "Unit");
+    private Set<String> named(String unit, UnitSection section, List<String> keys) throws IOException {
         // systemd completes a template with the unit's instance, or else with its name.
         var instance = unit.contains("@") ? UnitFiles.instance(unit) : UnitFiles.stem(unit);
         var names = new TreeSet<String>();
@@ -133,8 +139,10 @@ public final class UnitPlanner {
     /// The units that this one starts outside the group, each with the key that names it.
     private Map<String, String> outside(String unit, List<String> services) throws IOException {
         var found = new TreeMap<String, String>();
+        var section = files.sectionWithAliases(unit, "Unit");
         for (var key : STARTING_KEYS) {
-            named(unit, List.of(key)).stream().filter(other -> other.endsWith(".service") || key.startsWith("On"))
+            named(unit, section, List.of(key)).stream()
+                    .filter(other -> other.endsWith(".service") || key.startsWith("On"))
                     .forEach(other -> found.putIfAbsent(other, key));
             for (var link : files.links(unit + "." + key.toLowerCase(Locale.ROOT))) {
                 found.putIfAbsent(link.getFileName().toString(), key);

@@ -167,8 +167,8 @@ public final class GuardCodec {
             case ProbeRequest.FindUncontained r -> out.tag(4).text(r.group()).text(r.resource());
             case ProbeRequest.Run r -> spawn(out.tag(5).i32(r.command().limitMillis()), r.command().program());
             case ProbeRequest.IdentifyStorage r -> storage(out.tag(6), r.storage());
-            case ProbeRequest.IdentifyUnit r -> out.tag(7).text(r.unit());
-            case ProbeRequest.PlanUnit r -> out.tag(12).text(r.unit());
+            case ProbeRequest.IdentifyUnit r -> out.tag(7).text(r.unit()).list(r.claimed(), Packer::text);
+            case ProbeRequest.PlanUnit r -> out.tag(12).text(r.unit()).list(r.claimed(), Packer::text);
             case ProbeRequest.FindLinkFault r -> out.tag(8).text(r.name());
             case ProbeRequest.Ping r -> out.tag(9).text(r.literal()).i32(r.limitMillis());
         }
@@ -196,12 +196,12 @@ public final class GuardCodec {
                 yield new ProbeRequest.Run(new HandsRequest.Examine(spawn(in), limit));
             }
             case 6 -> new ProbeRequest.IdentifyStorage(storage(in));
-            case 7 -> new ProbeRequest.IdentifyUnit(in.text());
+            case 7 -> new ProbeRequest.IdentifyUnit(in.text(), in.list(Unpacker::text));
             case 8 -> new ProbeRequest.FindLinkFault(in.text());
             case 9 -> new ProbeRequest.Ping(in.text(), in.i32());
             case 10 -> new ProbeRequest.IdentifyProcess(spawn(in));
             case 11 -> new ProbeRequest.IdentifyListeners(spawn(in));
-            case 12 -> new ProbeRequest.PlanUnit(in.text());
+            case 12 -> new ProbeRequest.PlanUnit(in.text(), in.list(Unpacker::text));
             default -> throw new WireException("unknown kind of probe");
         };
     }

@@ -29,11 +29,13 @@ public sealed interface ProbeRequest {
     record IdentifyStorage(FindMount storage) implements ProbeRequest {}
 
     /// Which services run for this unit, by their real names?
-    record IdentifyUnit(String unit) implements ProbeRequest {}
+    ///
+/// @param claimed units that are resources themselves, and so no steps of a job
+    record IdentifyUnit(String unit, List<String> claimed) implements ProbeRequest {}
 
     /// How does the unit run under FCI? Each line is `service UNIT`, `setting UNIT KEY=VALUE` for its drop-in,
     /// `lost UNIT LIMIT`, or `outside UNIT KEY=` for one that is started outside the group.
-    record PlanUnit(String unit) implements ProbeRequest {}
+    record PlanUnit(String unit, List<String> claimed) implements ProbeRequest {}
 
     /// Is the interface missing, down or without a carrier?
     record FindLinkFault(String name) implements ProbeRequest {}

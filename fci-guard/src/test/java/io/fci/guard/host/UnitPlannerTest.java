@@ -5,16 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class UnitPlannerTest {
     @TempDir
     Path root;
+    private List<String> claimed = List.of("job.timer");
 
     @BeforeEach
     void describeTheMachine() throws IOException {
@@ -33,7 +36,7 @@ class UnitPlannerTest {
     }
 
     private String plan(String unit, String prefix) throws IOException {
-        return new UnitPlanner(root).plan(unit).stream().filter(line -> line.startsWith(prefix))
+        return new UnitPlanner(root, claimed).plan(unit).stream().filter(line -> line.startsWith(prefix))
                 .map(line -> line.substring(prefix.length())).collect(Collectors.joining(";"));
     }
 
@@ -42,6 +45,7 @@ class UnitPlannerTest {
             MemoryMax=1G | MemoryMax=2G | MemoryMax=infinity | MemoryMax=1G | ''
             MemoryMax=1G | MemoryMax=10% | '' | MemoryMax=10% | ''
             MemoryMax=1G | '' | MemoryLimit=512M | '' | ''
+            MemoryHigh=4G | '' | MemoryLimit=100M | MemoryMax=100M;MemoryHigh=4G | ''
             MemoryLimit=1G | MemoryMax=2G | '' | MemoryMax=1G | ''
             MemoryMax=much | CPUWeight=5 | '' | '' | CPUWeight= of a-b.slice;MemoryMax= of a.slice
             CPUQuota=20%;CPUQuota= | CPUQuota=150% | CPUQuota=200% | CPUQuota=150% | ''
@@ -76,6 +80,7 @@ class UnitPlannerTest {
 
     private void jobWithSteps() throws IOException {
         unit("job.timer", "[Timer]");
+        unit("upload.timer", "[Timer]");
         unit("job.service", "[Unit];OnSuccess=upload.service mail@%N.service gone.service;OnFailure=mail@bad.service");
         unit("upload.service", "[Unit];OnSuccess=prune.service");
         unit("prune.service", "[Unit];Requires=vpn.service;Wants=network-online.target");
@@ -93,7 +98,7 @@ class UnitPlannerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"other.service, [Unit];OnSuccess=upload.service", "upload.timer, [Timer]",
+    @CsvSource({"other.service, [Unit];OnSuccess=upload.service", "other.target, [Unit];Wants=upload.timer",
             "vpn.service.d/more.conf, [Unit];Wants=upload.service", "each@.service, [Unit];OnFailure=upload.service",
             "upload.service.d/stay.conf, [Service];RemainAfterExit=yes"})
     void aStepThatOthersUseStaysOutsideWithAllThatFollowIt(String file, String lines) throws IOException {
@@ -101,5 +106,22 @@ class UnitPlannerTest {
         unit(file, lines);
         assertThat(plan("job.timer", "service ")).isEqualTo("job.service;mail@job.service");
         assertThat(plan("job.timer", "outside ")).contains("upload.service OnSuccess=");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"upload.service", "upload.timer"})
+    void aResourceIsNoStep(String resource) throws IOException {
+        jobWithSteps();
+        claimed = List.of("job.timer", resource);
+        assertThat(plan("job.timer", "service ")).isEqualTo("job.service;mail@job.service");
+    }
+
+    @Test
+    void theDropInsOfAnAliasCount() throws IOException {
+        unit("mariadb.service", "[Service]");
+        Files.createSymbolicLink(root.resolve("etc/systemd/system/mysql.service"), Path.of("mariadb.service"));
+        unit("mysql.service.d/own.conf", "[Service];Slice=closed.slice");
+        unit("closed.slice", "[Slice];IPAddressDeny=any");
+        assertThat(plan("mariadb.service", "setting mariadb.service ")).isEqualTo("IPAddressDeny=any");
     }
 }

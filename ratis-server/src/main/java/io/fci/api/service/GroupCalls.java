@@ -63,7 +63,6 @@ import io.fci.v1.ValidateGroupRequest;
 import io.fci.v1.ValidateGroupResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -199,6 +198,9 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
                     .setGroup(WrittenObject.created(done, name));
             if (response.getGroup().hasStatus()) {
                 response.getGroupBuilder().getStatusBuilder().addAllSpecWarnings(warnings.get())
+                        // The answer to a retry needs them too.
+                        .addAllSpecWarnings(
+                                site.wire().unitWarnings(reader.spec("group.spec", request.getGroup().getSpec())))
                         .addAllSpecWarnings(GroupWriter.sharedProbePorts(consensus.journal().state(), name,
                                 response.getGroup().getSpec(), request.getIgnoreGroupsList()));
             }
@@ -219,9 +221,8 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
             if (consensus.journal().state().group(name).isEmpty()) {
                 site.copies().requireLayouts(consensus.journal().state(), name, command.spec(), accepted);
             }
-            warnings.set(new ArrayList<>(site.wire().unitWarnings(command.spec())));
             if (desired == Group.Desired.OFFLINE) {
-                warnings.get().addAll(site.wire().warnings(command.spec()));
+                warnings.set(site.wire().warnings(command.spec()));
             }
             var lacks = site.nodes().lacks(consensus.journal().state(), name, command.spec());
             // Below that level nothing is checked after this request.

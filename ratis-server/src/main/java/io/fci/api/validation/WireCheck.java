@@ -48,9 +48,7 @@ public final class WireCheck {
     }
 
     public List<Notice> unitWarnings(GroupSpec spec) {
-        return GroupWriter.unitWarnings(probe.unitWarnings(spec.resources().stream().map(ResourceSpec::kind)
-                .flatMap(kind -> kind instanceof ResourceKind.SystemdUnit(var unit) ? Stream.of(unit) : Stream.empty())
-                .toList()));
+        return GroupWriter.unitWarnings(probe.unitWarnings(spec.units().toList()));
     }
 
     /// Addresses that are to be on interfaces which no possible node has, in words.

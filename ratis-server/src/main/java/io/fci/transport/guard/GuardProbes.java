@@ -10,12 +10,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Read-only questions to the guard about resources. A search returns its finding as text that follows the node's name.
 public final class GuardProbes {
-    private final GuardLink link;
+    /// Keeps a request within the size of a message.
+    private static final int MAX_CLAIMED_UNITS = 1_000;
 
-    public GuardProbes(GuardLink link) {
+    private final GuardLink link;
+    private final Supplier<Stream<String>> claimedUnits;
+
+    /// @param claimedUnits the systemd units that are resources of any group
+    public GuardProbes(GuardLink link, Supplier<Stream<String>> claimedUnits) {
+        this.claimedUnits = claimedUnits;
         this.link = link;
     }
 
@@ -36,11 +43,12 @@ public final class GuardProbes {
     }
 
     public Set<String> identifyUnit(String unit) throws HandsRefused {
-        return identities(() -> new ProbeRequest.IdentifyUnit(unit));
+        return identities(() -> new ProbeRequest.IdentifyUnit(unit, claimedBeside(unit)));
     }
 
     public UnitPlan planUnit(String unit) throws HandsRefused {
-        return new UnitPlan(find(() -> new ProbeRequest.PlanUnit(unit)).orElse("").lines().toList());
+        return new UnitPlan(
+                find(() -> new ProbeRequest.PlanUnit(unit, claimedBeside(unit))).orElse("").lines().toList());
     }
 
     /// Where the group's units behave differently on this node than without FCI, or start others outside the group.
@@ -50,6 +58,11 @@ public final class GuardProbes {
             lines.addAll(planUnit(unit).lines());
         }
         return new UnitPlan(lines).warnings();
+    }
+
+    /// They matter only for a job.
+    private List<String> claimedBeside(String unit) {
+        return unit.endsWith(".service") ? List.of() : claimedUnits.get().distinct().limit(MAX_CLAIMED_UNITS).toList();
     }
 
     private Set<String> identities(Supplier<ProbeRequest> request) throws HandsRefused {

@@ -100,10 +100,10 @@ public final class ResourceProbes {
                     bounded(request, device, () -> MountProbe.activeMount(device, directory, type, options)));
             case ProbeRequest.IdentifyStorage(var at) -> reply.accept(bounded(request, at.device(), () -> Optional.of(
                     String.join("\n", MountProbe.identities(at.device(), at.directory(), at.type(), at.options())))));
-            case ProbeRequest.IdentifyUnit(var unit) -> reply.accept(bounded(request, unit,
-                    () -> Optional.of(String.join("\n", new UnitPlanner(Path.of("/")).services(unit)))));
-            case ProbeRequest.PlanUnit(var unit) -> reply.accept(bounded(request, unit,
-                    () -> Optional.of(String.join("\n", new UnitPlanner(Path.of("/")).plan(unit)))));
+            case ProbeRequest.IdentifyUnit(var unit, var claimed) -> reply.accept(bounded(request, unit,
+                    () -> Optional.of(String.join("\n", new UnitPlanner(Path.of("/"), claimed).services(unit)))));
+            case ProbeRequest.PlanUnit(var unit, var claimed) -> reply.accept(bounded(request, unit,
+                    () -> Optional.of(String.join("\n", new UnitPlanner(Path.of("/"), claimed).plan(unit)))));
             case ProbeRequest.FindProcess(var program, var fingerprints) -> reply.accept(demo
                     ? said(Optional.empty())
                     : bounded(List.of(program.claim().group(), program.resource(), program.argv(), fingerprints),
