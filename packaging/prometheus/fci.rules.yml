@@ -60,7 +60,7 @@ groups:
       - alert: FciProblem
         expr: |
           min by (job, cluster, code, severity) (
-            fci_health_problems{code=~"ADDRESS_CONFLICT|DUPLICATE_NODE|NETWORK_PATH_FAILED|DRAIN_FAILED|VOTER_CHANGE|GROUP_STOPPED_BY_APPLY|GROUP_UNREACHABLE|CRASH_LOOP|RESOURCE_EXITED|PROBE_FINDING"}
+            fci_health_problems{code=~"ADDRESS_CONFLICT|DUPLICATE_NODE|NETWORK_PATH_FAILED|DRAIN_FAILED|REBOOT_PENDING|VOTER_CHANGE|GROUP_STOPPED_BY_APPLY|GROUP_UNREACHABLE|CRASH_LOOP|RESOURCE_EXITED|PROBE_FINDING"}
             and on (job, instance) fci_state_stale == 0) > 0
         for: 2m
         annotations:

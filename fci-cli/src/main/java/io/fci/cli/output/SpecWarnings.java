@@ -8,7 +8,7 @@ public final class SpecWarnings {
     private SpecWarnings() {}
 
     public static List<String> of(String group, List<Notice> warnings) {
-        return warnings.stream().map(warning -> ShortNames.of(group) + ": " + warning.getMessage()).toList();
+        return warnings.stream().map(warning -> ShortNames.of(group) + ": " + warning.getMessage()).distinct().toList();
     }
 
     public static void print(Terminal terminal, String group, List<Notice> warnings) {

@@ -58,7 +58,10 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
                 lines.addAll(Tables.resources("  ", group));
                 lines.addAll(requirements(group));
                 group.getStatus().getObstaclesList().forEach(each -> lines.add("  " + ShortNames.of(each.getNode())
-                        + " could not start " + ShortNames.of(group.getName()) + " now: it " + each.getMessage()));
+                        + " could not start " + ShortNames.of(group.getName()) + " now: it " + each.getMessage()
+                        + (group.getStatus().getStandbyNodesList().contains(each.getNode())
+                                ? "; it could still replace a lost owner"
+                                : "")));
                 group.getStatus().getNotCoveredByLeaseList().forEach(name -> lines.add("  the lease does not cover "
                         + ShortNames.of(name)
                         + ": a partitioned owner runs its stop action after the lease has expired"));

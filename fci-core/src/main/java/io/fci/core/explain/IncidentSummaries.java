@@ -25,6 +25,7 @@ import java.util.stream.LongStream;
 /// Summarises incidents from the operations and events that the state still has.
 public final class IncidentSummaries {
     private static final int MAX_NAMES = 5;
+    private static final long ECHO_MILLIS = 5_000;
     private static final int MAX_DRAIN_CHARACTERS = 500;
 
     private final State state;
@@ -142,10 +143,17 @@ public final class IncidentSummaries {
 
     /// A series may have gone on for another reason than it began.
     private Optional<String> failures() {
-        var failures = events.stream().filter(event -> event.is(EventCode.RESOURCE_FAILED)).toList();
+        var all = events.stream().filter(event -> event.is(EventCode.RESOURCE_FAILED)).toList();
+        var failures = all.stream().filter(event -> all.stream().noneMatch(other -> isEcho(event, other))).toList();
         return Optional.of(failures.size()).filter(count -> count > 1)
                 .map(count -> (events.getFirst().revision() == id ? "" : "at least ") + count + " failures, the last: "
                         + Wording.of(failures.getLast()));
+    }
+
+    /// The exit of a primary's server fails both its copy and its group.
+    private static boolean isEcho(Event ofCopy, Event ofGroup) {
+        return Math.abs(ofCopy.wallMillis() - ofGroup.wallMillis()) <= ECHO_MILLIS && ofGroup.node()
+                .filter(node -> ofCopy.story().equals(ofGroup.story() + "@" + node)).isPresent();
     }
 
     private static List<String> results(List<IncidentImpact> impacts) {

@@ -107,6 +107,10 @@ final class NodeProblems {
                         "was not fully drained"
                                 + drain.failure().map(why -> "; at that time: " + Wording.of(why)).orElse(""),
                         "correct the cause and repeat 'fci drain " + name + "', or run 'fci resume " + name + "'")));
+        node.pauseState().paused().filter(paused -> paused.untilReboot() && node.isUp())
+                .ifPresent(paused -> add(ProblemCode.REBOOT_PENDING, name, paused.sinceWall(),
+                        "has not finished 'fci reboot', so other reboots wait",
+                        "if this lasts, repeat that command on " + name + ", or run 'fci resume " + name + "'"));
         node.fencing().tests().forEach((device, test) -> test.failure().ifPresent(why -> problems.add(new Problem(
                 ProblemCode.FENCING_DEVICE_FAILED, Subject.of(name), test.sinceWall(),
                 "fencing of " + name + ": device " + device + ": failed (" + test.by() + "): " + why,

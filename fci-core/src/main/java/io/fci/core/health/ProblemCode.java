@@ -20,6 +20,8 @@ public enum ProblemCode {
     NODE_SILENT(Severity.WARNING),
     /// A drained node still owns groups.
     DRAIN_FAILED(Severity.WARNING),
+    /// A node is drained by `fci reboot` and still up. No other node reboots meanwhile.
+    REBOOT_PENDING(Severity.WARNING),
     /// A fencing device fails its test.
     FENCING_DEVICE_FAILED(Severity.WARNING),
     /// Another machine [uses a group's address](networking.md#address-conflicts).

@@ -57,6 +57,9 @@ public final class DrainSafety {
 
     /// Whether no wait can give the group another node.
     public boolean isImmovable(Group group) {
+        if (group.spec().everyNode()) {
+            return others().noneMatch(other -> ChildGroups.on(state, group, other.name()).isPresent());
+        }
         return others().filter(other -> other.mayHost(group.spec()))
                 .allMatch(other -> group.spec().role().isEmpty() && isPresent(other)
                         && Verdicts.of(state, other, group.name(), group.spec()).findings().stream()

@@ -49,6 +49,13 @@ final class BootWaits {
                 .isEligibleExcept(Rule.DOWN, Rule.PAUSED, Rule.REQUIREMENT_UNKNOWN, Rule.REQUIRED_GROUP);
     }
 
+    /// Whether all nodes have been off since the group's last operation began.
+    static boolean spansDowntime(Turn turn, Group group) {
+        return !group.name().isChild() && turn.state().operation(group.operation().orElse(-1)).flatMap(
+                last -> turn.state().suspensions().downtimesAfter(last.course().started().clusterTime()).findAny())
+                .isPresent();
+    }
+
     /// Empty once the wait is over.
     private static OptionalLong restart(Turn turn) {
         return turn.state().suspensions().downtimesAfter(turn.now() - StartOrder.OWNER_WAIT_MILLIS)

@@ -10,6 +10,7 @@ import io.fci.core.placement.StartOrder;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Event.Severity;
 import io.fci.core.state.EventCode;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
@@ -159,6 +160,9 @@ final class DeferredStarts {
             var choice = Assignment.home(turn, group)
                     .filter(_ -> start.awaits() == Awaits.RECOVERY || group.spec().startsByItself());
             start.target().filter(target -> !choice.equals(Optional.of(target)))
+                    // A weighted requirement may prefer another node to one that has returned.
+                    .filter(target -> !Feature.CLUSTER_RESTARTS.isIn(turn.state())
+                            || !Placement.eligible(turn.state(), group.name(), group.spec(), target))
                     .ifPresent(missed -> TakeoverRules.divert(turn, group, missed, choice));
             Assignment.place(turn, group, choice);
         }

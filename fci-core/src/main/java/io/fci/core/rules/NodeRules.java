@@ -79,7 +79,9 @@ public final class NodeRules {
             facts.addAll(List.of(Event.UNNOTICED_MILLIS, Long.toString(c.endedMillis())));
         }
         downtime.ifPresent(each -> {
-            facts.addAll(List.of("cluster_down_ms", Long.toString(each.millis())));
+            // Cluster time also omits the idle period between the last entry and a power failure.
+            long off = c.endedMillis() > 0 ? Math.min(c.endedMillis(), each.millis()) : each.millis();
+            facts.addAll(List.of("cluster_down_ms", Long.toString(off)));
             turn.put(turn.state().suspensions().withDowntime(new Downtime(turn.now(), each.millis())));
         });
         boolean lostGroups = restartedUnnoticed(turn, node, c) && turn.state().groups().countOwnedBy(c.node()) > 0;

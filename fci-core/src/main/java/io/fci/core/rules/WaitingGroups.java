@@ -44,7 +44,10 @@ public final class WaitingGroups {
             var why = Optional.of(turn.stored(Verdicts.idle(turn.state(), group)));
             if (choice.isPresent()) {
                 var begun = Operations.begin(turn, group, Kind.ONLINE, Cause.INITIAL_PLACEMENT,
-                        MessageCode.NODE_BECAME_ELIGIBLE.of(group.name()), OptionalLong.empty());
+                        (BootWaits.spansDowntime(turn, group)
+                                ? MessageCode.STARTS_AFTER_DOWNTIME
+                                : MessageCode.NODE_BECAME_ELIGIBLE).of(group.name()),
+                        OptionalLong.empty());
                 if (!DeferredStarts.deferAfterRecovery(turn, begun, Optional.empty())
                         && !DeferredStarts.deferAfterBoot(turn, begun, choice.get())) {
                     Assignment.assign(turn, begun, choice.get());

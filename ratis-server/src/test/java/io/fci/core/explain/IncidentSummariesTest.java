@@ -2,7 +2,11 @@ package io.fci.core.explain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.core.Cluster;
 import io.fci.core.ScenarioChanges;
+import io.fci.core.command.Command;
+import io.fci.core.command.Entry;
+import io.fci.core.command.Proposal;
 import io.fci.core.explain.Incident.Kind;
 import io.fci.core.explain.Incident.Outcome;
 import io.fci.core.health.ObservedHealth;
@@ -14,6 +18,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -195,7 +200,8 @@ class IncidentSummariesTest {
         assertThat(only("report db@b pg failed \"exit 1\"", "online-all db@b").outageMillis()).isEmpty();
         var down = only("report db@c pg failed \"exit 1\"", "report db@a pg failed \"exit 1\"",
                 "report db pg failed \"exit 1\"", "online-all db@a");
-        assertThat(down.summary()).contains("not yet online: db,").doesNotContain("back online", "outage");
+        assertThat(down.summary()).contains("not yet online: db,", "3 failures").doesNotContain("back online",
+                "outage");
         assertThat(only("advance 5s", "settle db").outageMillis().orElseThrow()).isGreaterThanOrEqualTo(5_000);
     }
 
@@ -211,5 +217,17 @@ class IncidentSummariesTest {
         assertThat(ObservedHealth.of(after("advance 1s", "boot 60 b")).problems())
                 .filteredOn(problem -> problem.message().startsWith("own ")).singleElement()
                 .extracting(Problem::sinceWall).isEqualTo(last.wall());
+    }
+
+    @Test
+    void theIdleTimeBeforeAPowerFailureIsNoDowntime() {
+        var state = after();
+        var node = state.nodes().get(new NodeName("a"));
+        var boot = new Command.GuardUp(node.name(), "new", node.life().last(), "lan", List.of(), List.of(), false,
+                Optional.empty(), 60_000).after(Optional.of(new Downtime(state.clusterTime(), 86_400_000)));
+        assertThat(
+                Cluster.apply(state, new Entry(state.clusterTime() + 1, 0, List.of(Proposal.of(boot)))).state().events()
+                        .values())
+                .anyMatch(event -> "60000".equals(event.facts().get("cluster_down_ms")));
     }
 }
