@@ -265,7 +265,7 @@ class PgArchiveTest {
     }
 
     @Test
-    void aHangingCommandEndsWithItsTimeout() throws Exception {
+    void aHangingCommandEndsWithItsTimeout() throws IOException, InterruptedException {
         group.createDatabase(n1);
         configure(n1, false);
         Files.createFile(hang);
