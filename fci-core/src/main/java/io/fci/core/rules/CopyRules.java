@@ -141,7 +141,7 @@ public final class CopyRules {
                 next = next.with(node, next.copy(node).as(Membership.JOINING, c.members().get(node)));
             }
             if (joins) {
-                event(turn, Severity.INFO, EventCode.COPY_JOINING, group, node, MessageCode.COPY_JOINING);
+                event(turn, Severity.INFO, EventCode.COPY_JOINING, group, node, Feature.JOINS_AS_PROGRESS.isIn(turn.state()) ? MessageCode.COPY_CAUGHT_UP : MessageCode.COPY_JOINING);
             }
         }
         if (c.reconfirm()) {

@@ -188,7 +188,9 @@ public enum Feature {
     /// The failures of a replicated group and of its copies are one incident, and only the group has an outage.
     COPY_INCIDENTS(5),
     /// The refusal of writable storage in a group on every node does not advise a takeover policy.
-    EVERY_NODE_STORAGE_ADVICE(5);
+    EVERY_NODE_STORAGE_ADVICE(5),
+    /// The event of a joining copy has a new code. The old one keeps its text, so mixed releases show one history.
+    JOINS_AS_PROGRESS(5);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -94,7 +94,8 @@ public final class Wording {
             case IS_BEHIND -> "had less data than {0}";
             case PRIMARY_FAILED -> "{0} stops on {1}, and the best eligible copy takes over: {2}";
             case COPY_ADOPTED -> "{0} has adopted the data on {1} as its first copy";
-            case COPY_JOINING -> "the copy of {0} on {1} has caught up, and confirms each new commit";
+            case COPY_JOINING -> "commits of {0} now wait for the copy on {1}";
+            case COPY_CAUGHT_UP -> "the copy of {0} on {1} has caught up, and confirms each new commit";
             case COPY_IN_SYNC -> "the copy of {0} on {1} is in sync";
             case COPY_DROPPED -> "the copy of {0} on {1} was dropped because {2}";
             case PRIMARY_PREPARED ->
