@@ -2,6 +2,8 @@
 # Sourced by peer-node. Patroni in strict synchronous mode with its shortest timeouts, etcd and vip-manager.
 own=${address[$node]%/*} data=$lab/data/$node/patroni endpoints=''
 for member in "${names[@]}"; do endpoints+=,${address[$member]%/*}:2379; done
+sizes=''
+[ "$settings" != large ] || sizes=', shared_buffers: 2GB, max_connections: 300'
 install -d -o postgres "$data" /run/postgresql
 cat > "$data/patroni.yaml" <<YAML
 scope: bench
@@ -21,7 +23,7 @@ bootstrap:
     synchronous_mode: true
     synchronous_mode_strict: true
     synchronous_node_count: 2
-    postgresql: {use_pg_rewind: true, parameters: {wal_retrieve_retry_interval: 100ms, wal_keep_size: 1GB}}
+    postgresql: {use_pg_rewind: true, parameters: {wal_retrieve_retry_interval: 100ms, wal_keep_size: 1GB$sizes}}
 postgresql:
   listen: 0.0.0.0:5432
   connect_address: $own:5432

@@ -23,6 +23,7 @@ STEPS = {
     "apply": "scale --only apply",
     "writes": "api --clients 64 --warm-up 0 --seconds 12 --runs 3 --release target/release/18084d3/dist",
     "postgres": "peers --case postgres --load idle --measure faults --runs 3",
+    "busy-postgres": "peers --case postgres --load busy",
 }
 
 # The labels of the page, and the names under which the benchmarks record their samples.
@@ -55,6 +56,11 @@ TABLES: dict[str, tuple[Names, Names]] = {
         "A standby's host is lost, ms": "idle: standby's host lost, ms",
         "A partition of all nodes for 2 s, ms": "idle: 2 s partition of all nodes, ms",
         "Acknowledged rows lost": "acknowledged rows lost"}),
+    "busy-postgres": ({"FCI": "FCI lan", "Patroni": "Patroni"}, {
+        "The primary's host is lost, ms": "busy: primary's host lost, ms",
+        "Switchover, ms": "busy: switchover, ms",
+        "Commits per second, without a rate limit": "busy: commits per second",
+        "Acknowledged rows lost": "busy: acknowledged rows lost"}),
     "writes": ({"FCI": "FCI", "Release 0.1.0": "earlier release", "etcd": "etcd"}, {
         "Writes per second": "64 clients: writes a second",
         "Median latency, ms": "64 clients: median latency, ms"}),

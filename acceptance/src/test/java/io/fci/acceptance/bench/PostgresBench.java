@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fci.acceptance.Stall;
 import io.fci.acceptance.Tool;
 import io.fci.acceptance.bench.Results.Cell;
+import io.fci.acceptance.workloads.LargeDatabase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,6 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -26,7 +29,8 @@ final class PostgresBench implements Runnable {
     private static final String PARTITION = "2 s partition of all nodes, ms";
     private static final String RESTARTS = "servers restarted or promoted by that partition";
     private static final String COMMITS = "commits per second";
-    private static final String LEDGER = "scripts/lib/pg_ledger.py";
+    private static final String BUSY = "busy";
+private static final String LEDGER = "scripts/lib/pg_ledger.py";
     private static final Duration REST = Duration.ofSeconds(1);
     private static final int ROWS_AFTER = 50;
     private static final List<String> PGBENCH = List.of("pgbench", "-h", DatabaseCluster.ADDRESS, "-U", "postgres");
@@ -36,41 +40,59 @@ final class PostgresBench implements Runnable {
     private final List<String> loads;
     private final List<String> parts;
     private final int runs;
+private final int busyRuns;
     private final Path rows = Testbed.DIRECTORY.resolveSibling("rows");
 
     PostgresBench(Options options) {
         systems = options.someOf("--only", "fci", "patroni");
-        loads = options.someOf("--load", "idle", "pgbench");
+        loads = options.someOf("--load", "idle", "pgbench", BUSY);
+busyRuns = options.number("--runs", 5);
         parts = options.someOf("--measure", "faults", "commits");
         runs = options.number("--runs", 10);
     }
 
     @Override
     public void run() {
-        if (systems.contains("fci")) {
-            Testbed.withFci(3, "lan", testbed -> {
-                try (var cluster = new FciCluster(testbed)) {
-                    measure(FCI, DatabaseCluster.of(cluster));
-                }
-            });
-        }
-        if (systems.contains("patroni")) {
-            Testbed.withPeer("patroni", testbed -> measure(PATRONI, DatabaseCluster.ofPatroni(testbed)));
-        }
-        System.out.println(results.table(List.of(new Results.Ratio(FCI, PATRONI))));
+        if (!loads.equals(List.of(BUSY))) {
+compare("", work -> Testbed.withPeer("patroni", work), this::measure);
+}
+if (loads.contains(BUSY)) {
+compare(LargeDatabase.SETTINGS, Testbed::withLargePatroni, this::measureBusy);
+}
+System.out.println(results.table(List.of(new Results.Ratio(FCI, PATRONI))));
         System.out.println(targets().table());
         System.out.println(
                 "A time is the longest gap between the acknowledged rows of a client that inserts one every 5 ms"
                         + " through the"
-                        + " address.\nThe load is pgbench with two clients at scale 5. Commits wait for both"
+                        + " address.\nThe load is pgbench with two clients at scale 5. The busy database has"
++ " 1 GB, 2 GB of used buffers, and 200 connections with 1,000 transactions a second."
++ " Commits wait for both"
                         + " standbys in both systems.\n"
                         + Machine.version("patroni")
                         + " has ttl 20, loop_wait 1 and retry_timeout 3, and vip-manager polls every 100 ms.");
     }
 
-    private Targets targets() {
-        var targets = new Targets(results);
-        for (var load : loads) {
+    private void compare(String settings, Consumer<Consumer<Testbed>> withPatroni, BiConsumer<String, DatabaseCluster> measure) {
+if (systems.contains("fci")) {
+Testbed.withFci(3, "lan", testbed -> {
+try (var cluster = new FciCluster(testbed)) {
+measure.accept(FCI, DatabaseCluster.of(cluster, settings));
+}
+});
+}
+if (systems.contains("patroni")) {
+withPatroni.accept(testbed -> measure.accept(PATRONI, DatabaseCluster.ofPatroni(testbed)));
+}
+}
+
+private List<String> smallLoads() {
+return loads.stream().filter(load -> !load.equals(BUSY)).toList();
+}
+
+private Targets targets() {
+var targets = new Targets(results);
+targets.ratioAtMost("busy: " + HOST_LOST + ", against Patroni", new Cell("busy: " + HOST_LOST, FCI), new Cell("busy: " + HOST_LOST, PATRONI), 0.1);
+for (var load : smallLoads()) {
             Map.of(HOST_LOST, 0.1, SWITCHOVER, 0.25, STANDBY_LOST, 1.0).forEach((measure, ratio) -> targets.ratioAtMost(
                     load + ": " + measure + ", against Patroni", new Cell(load + ": " + measure, FCI),
                     new Cell(load + ": " + measure, PATRONI), ratio));
@@ -99,7 +121,7 @@ final class PostgresBench implements Runnable {
     private void measureFaults(String subject, DatabaseCluster cluster) {
         Machine.write(rows, "");
         try (var writer = Tool.start(List.of(LEDGER, "write", DatabaseCluster.ADDRESS, rows.toString()))) {
-            for (var load : loads) {
+            for (var load : smallLoads()) {
                 // pgbench ends with its connections, or hangs on those to a lost host.
                 try (var pgbench = Tool.start(List.of("bash", "-c", load.equals("idle")
                         ? "read -r || true"
@@ -112,8 +134,34 @@ final class PostgresBench implements Runnable {
             }
             writer.end();
         }
-        var checked = Machine.attempt(List.of(LEDGER, "check", DatabaseCluster.ADDRESS, rows.toString())).out();
-        results.add("acknowledged rows lost", subject,
+        countLostRows(subject, "");
+}
+
+private void measureBusy(String subject, DatabaseCluster cluster) {
+var database = new BusyDatabase(cluster);
+var testbed = cluster.testbed();
+if (parts.contains("faults")) {
+Machine.write(rows, "");
+try (var writer = Tool.start(List.of(LEDGER, "write", DatabaseCluster.ADDRESS, rows.toString()))) {
+for (int run = 0; run < busyRuns; run++) {
+database.underLoad(primary -> results.add("busy: " + SWITCHOVER, subject, gap(() -> cluster.switchOver().accept(primary, testbed.nodeAfter(primary)))));
+database.underLoad(primary -> {
+results.add("busy: " + HOST_LOST, subject, gap(() -> testbed.crash(primary)));
+testbed.boot(primary);
+});
+}
+writer.end();
+}
+countLostRows(subject, "busy: ");
+}
+for (int run = 0; run < busyRuns && parts.contains("commits"); run++) {
+results.add("busy: " + COMMITS, subject, database.commitsPerSecond());
+}
+}
+
+private void countLostRows(String subject, String load) {
+var checked = Machine.attempt(List.of(LEDGER, "check", DatabaseCluster.ADDRESS, rows.toString())).out();
+        results.add(load + "acknowledged rows lost", subject,
                 Long.parseLong(checked.replaceAll("(?s).*; ([0-9]+) of .*", "$1")));
     }
 

@@ -38,6 +38,11 @@ record Testbed(Plan plan, Duration startup) {
         with(3, work, SCRIPT, "up", peer, CIDR, "tuned");
     }
 
+    /// Tuned, and with the settings of the large database.
+    static void withLargePatroni(Consumer<Testbed> work) {
+        with(3, work, SCRIPT, "up", "patroni", CIDR, "large");
+    }
+
     /// With the peer's own timeouts, and a file system for each node's data.
     static void withPeerAtDefaults(String peer, Consumer<Testbed> work) {
         with(3, work, SCRIPT, "up", peer, CIDR, "default");
