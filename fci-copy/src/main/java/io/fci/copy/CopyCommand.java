@@ -6,6 +6,7 @@ import io.fci.copy.postgresql.PgDriver;
 import io.fci.copy.postgresql.PgLayout;
 import io.fci.copy.program.VerbDriver;
 import io.fci.copy.wire.CopyWire;
+import io.fci.copy.wire.PostgresWire;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,9 +14,9 @@ import java.util.Objects;
 
 /// The entry point of `fci-copy`. Only the daemon runs it:
 ///
-///     fci-copy postgresql DATA BIN CONFIG WAL_LIMIT
+///     fci-copy postgresql DATA BIN CONFIG WAL_LIMIT [CA_FILE ANY_HOST]
 ///     fci-copy program COUNT DRIVER... COMMAND...
-///     fci-copy check IS_SOURCE IS_RUNNING postgresql DATA BIN CONFIG WAL_LIMIT
+///     fci-copy check IS_SOURCE IS_RUNNING postgresql DATA BIN CONFIG WAL_LIMIT [CA_FILE ANY_HOST]
 public final class CopyCommand {
     private static final int USAGE = 2;
 
@@ -24,7 +25,7 @@ public final class CopyCommand {
     public static void main(String[] arguments) throws InterruptedException {
         var words = List.of(arguments);
         var socket = System.getenv(CopyWire.SOCKET_VARIABLE);
-        if (words.size() == 8 && words.getFirst().equals("check")) {
+        if (words.size() >= 8 && words.getFirst().equals("check")) {
             System.exit(check(Boolean.parseBoolean(words.get(1)), Boolean.parseBoolean(words.get(2)),
                     words.subList(4, words.size())));
         } else if (socket == null || words.size() < 3) {
@@ -37,7 +38,8 @@ public final class CopyCommand {
 
     private static int check(boolean source, boolean running, List<String> arguments) throws InterruptedException {
         try {
-            System.out.println(CopyWire.encode(PgChecks.beforeCreation(PgLayout.of(arguments), source, running)));
+            System.out.println(CopyWire.encode(PgChecks.beforeCreation(PgLayout.of(arguments), source, running,
+                    PostgresWire.goal(System.getenv().getOrDefault(PostgresWire.GOAL_VARIABLE, "")))));
             return 0;
         } catch (CopyFailure e) {
             System.out.println(e.getMessage());

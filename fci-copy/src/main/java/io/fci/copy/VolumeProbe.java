@@ -11,16 +11,19 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/// Syncs a file on the data volume every second, and adds the result to each status. A stalled volume may block the
+/// Syncs a file on each data volume every second, and adds the result to each status. A stalled volume may block the
 /// driver too, so the probe then repeats the last status itself. Thread-safe.
 final class VolumeProbe {
     private static final long INTERVAL_MILLIS = 1_000;
@@ -52,7 +55,7 @@ final class VolumeProbe {
     void start() {
         Thread.ofPlatform().daemon().name("volume-probe").start(() -> {
             while (true) {
-                seen.volume.ifPresent(this::probe);
+                Optional.of(seen.volumes).filter(places -> !places.isEmpty()).ifPresent(this::probe);
                 pause(INTERVAL_MILLIS);
             }
         });
@@ -68,27 +71,51 @@ final class VolumeProbe {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
-    /// Returns after an error, or when the directory has changed. The file has no name once it is open, and is
+    /// Returns after an error, or when the directories have changed. A file has no name once it is open, and is
     /// overwritten in place, so it leaves nothing behind and works on a full volume.
-    private void probe(Path place) {
+    private void probe(List<Path> places) {
         setSyncing(true);
-        try (var file = FileChannel.open(place.resolve("fci.probe"), CREATE, WRITE, DELETE_ON_CLOSE)) {
-            var store = Files.getFileStore(place);
-            while (seen.volume.equals(Optional.of(place))) {
-                setSyncing(true);
-                long minFree = Math.min(MIN_FREE_BYTES, store.getTotalSpace() / FREE_FRACTION);
-                full = store.getUsableSpace() < (full ? 2 * minFree : minFree) || !takesNewFiles(place);
-                file.write(ByteBuffer.allocate(1), 0);
-                file.force(false);
-                ended(Optional.empty());
-                pause(INTERVAL_MILLIS);
-            }
+        try {
+            openAndRepeat(places, new ArrayList<>());
             setSyncing(false);
         } catch (IOException e) {
             if (ended(Optional.of(e))) {
                 System.err.println("fci-copy: cannot sync a file on the data volume: " + CopyRunner.describe(e));
             }
         }
+    }
+
+    private record Target(Path place, FileStore store, FileChannel file) {}
+
+    private void openAndRepeat(List<Path> places, List<Target> open) throws IOException {
+        if (open.size() < places.size()) {
+            var place = places.get(open.size());
+            try (var file = FileChannel.open(place.resolve("fci.probe"), CREATE, WRITE, DELETE_ON_CLOSE)) {
+                open.add(new Target(place, Files.getFileStore(place), file));
+                openAndRepeat(places, open);
+            }
+            return;
+        }
+        while (seen.volumes.equals(places)) {
+            setSyncing(true);
+            full = isAnyFull(open);
+            for (var target : open) {
+                target.file().write(ByteBuffer.allocate(1), 0);
+                target.file().force(false);
+            }
+            ended(Optional.empty());
+            pause(INTERVAL_MILLIS);
+        }
+    }
+
+    private boolean isAnyFull(List<Target> targets) throws IOException {
+        for (var target : targets) {
+            long minFree = Math.min(MIN_FREE_BYTES, target.store().getTotalSpace() / FREE_FRACTION);
+            if (target.store().getUsableSpace() < (full ? 2 * minFree : minFree) || !takesNewFiles(target.place())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// A volume with free bytes may have no inode left, or the user may have no quota.
@@ -144,6 +171,6 @@ final class VolumeProbe {
 
     private CopyStatus withVolume(String trouble) {
         return new CopyStatus(last.run(), last.phase(), last.dataId(), last.position(), last.offer(), trouble,
-                last.details().with(volume()), last.primary(), seen.saving);
+                last.details().with(volume()), last.primary(), seen.saving, last.replayLag());
     }
 }

@@ -215,7 +215,8 @@ public final class Cluster {
     }
 
     private static OptionalLong rolloutOf(State state, Command command) {
-        return groupOf(command).filter(_ -> command instanceof UpdateGroup).flatMap(state::group)
+        return groupOf(command).filter(_ -> command instanceof UpdateGroup || command instanceof Command.ActOnResource)
+                .flatMap(state::group)
                 .map(group -> group.replication().rollout()).orElse(OptionalLong.empty());
     }
 

@@ -59,6 +59,7 @@ import io.fci.core.state.OcfAgent;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.PauseState;
+import io.fci.core.state.PostgresSettings;
 import io.fci.core.state.ProbeFinding;
 import io.fci.core.state.ProbeMethod;
 import io.fci.core.state.ProbeState;
@@ -627,7 +628,10 @@ public final class CoreRandom {
 
     private Replicated replicated() {
         var engine = flag()
-                ? new Replicated.Postgresql(text(), text(), text(), text(), text(), natural())
+                ? new Replicated.Postgresql(text(), text(), text(), text(), text(), natural(),
+                        new PostgresSettings(labels(), some(this::text),
+                                some(() -> new PostgresSettings.Slot(text(), flag())), natural()),
+                        new Replicated.Tls(text(), flag()))
                 : new Replicated.Driven(process(), some(this::text));
         return new Replicated(engine, new Replicated.Policy(nodeName(),
                 flag() ? OptionalInt.of(number()) : OptionalInt.empty(), natural(), flag()));
@@ -637,17 +641,19 @@ public final class CoreRandom {
         return new Replication(named(this::copy, _ -> nodeName()), natural(),
                 new Replication.Term(natural(), text(), maybe(this::position), maybe(this::nodeName),
                         maybe(this::finalPosition)),
-                new Replication.Secret(text()), maybe(this::adoption), maybeNatural());
+                new Replication.Secret(text()), maybe(this::adoption), maybeNatural(),
+                maybe(() -> of(Replication.Restart.values())));
     }
 
     private AdoptionTerms adoption() {
-        return new AdoptionTerms(flag(), flag());
+        return new AdoptionTerms(flag(), flag(), flag());
     }
 
     private CopyFacts copyFacts() {
         return new CopyFacts(maybe(() -> of(FinalPosition.Persistence.values())),
                 new TreeSet<>(some(() -> of(CopyFacts.Fault.values()))), text(),
-                maybe(() -> new FormerData(text(), position(), some(this::position))));
+                maybe(() -> new FormerData(text(), position(), some(this::position), flag())),
+                new CopyFacts.Settings(natural(), some(this::text)));
     }
 
     private Copy copy() {

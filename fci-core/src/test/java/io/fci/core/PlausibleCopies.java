@@ -105,7 +105,10 @@ record PlausibleCopies(Random random, State state) {
         long version = group.replication().version() - (random.nextInt(6) == 0 ? 1 : 0);
         return switch (random.nextInt(10)) {
             case 0, 1, 2 -> new Command.NodeLost(owner.node(), owner.incarnation(), new Evidence.Dead("it crashed"));
-            case 3 -> failure(group);
+            case 3 -> Feature.ROLLING_RESTARTS.isIn(state) && random.nextBoolean()
+                    ? new Command.ActOnResource(DATABASE, group.spec().role().orElseThrow().name(),
+                            Command.ActOnResource.Act.RESTART)
+                    : failure(group);
             case 4 -> new Command.RebuildCopy(DATABASE, node);
             case 5 -> CopyStates.keepsLastWrites(state, group)
                     ? new Command.SetMember(DATABASE, node, version, Optional.empty())

@@ -5,12 +5,19 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.Names;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.status.GroupStates;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
 
-/// `/livez`, `/readyz` and `/owner/GROUP`. They need no credentials, so an unknown group looks like one that runs
-/// elsewhere.
+/// `/livez`, `/readyz`, `/owner/GROUP` and `/standby/GROUP`. They need no credentials, so an unknown group looks like
+/// one that runs elsewhere.
 final class HealthEndpoints {
     static final String OWNER = "/owner/";
+    static final String STANDBY = "/standby/";
+    private static final Pattern SIZE = Pattern.compile("(?i)([0-9]{1,18})([KMG]?)B?");
     static final HttpReply NOT_OWNER = HttpReply.text(503, "not the owner");
 
     private final HttpService.Backend backend;
@@ -25,10 +32,12 @@ final class HealthEndpoints {
 
     /// The ownership under which this node serves the group according to its own state, which may be outdated.
     Optional<Owned> claimOn(String group) {
-        return !Names.isLabel(group)
-                ? Optional.empty()
-                : backend.journal().state().group(local(group)).filter(GroupStates::serves)
-                        .flatMap(Group::owner).filter(owned -> owned.node().equals(backend.config().node()));
+        return Names.isLabel(group) ? claimOn(local(group)) : Optional.empty();
+    }
+
+    private Optional<Owned> claimOn(GroupName group) {
+        return backend.journal().state().group(group).filter(GroupStates::serves)
+                .flatMap(Group::owner).filter(owned -> owned.node().equals(backend.config().node()));
     }
 
     /// A group on every node is served by its child.
@@ -39,14 +48,36 @@ final class HealthEndpoints {
                 : name;
     }
 
+    HttpReply owner(String group) {
+        return hasLease(local(group)) ? HttpReply.text(200, "owner") : NOT_OWNER;
+    }
+
+    /// A misspelt limit is an error, because ignoring it would send clients to a stale standby.
+    HttpReply standby(String group, Map<String, List<String>> query) {
+        var size = SIZE.matcher(String.join(",", query.getOrDefault("max_lag", List.of())));
+        if (!query.isEmpty() && (query.size() > 1 || !size.matches())) {
+            return HttpReply.text(400, "the only parameter is max_lag, a size like 16MB");
+        }
+        var maxLag = query.isEmpty() ? OptionalLong.empty() : OptionalLong.of(bytes(size.group(1), size.group(2)));
+        return Names.isLabel(group) && backend.servesReads().test(new GroupName(group), maxLag)
+                && hasLease(new GroupName(group).on(backend.config().node()))
+                        ? HttpReply.text(200, "standby")
+                        : HttpReply.text(503, "not a current standby");
+    }
+
+    private static long bytes(String number, String unit) {
+        int shift = 10 * List.of("", "K", "M", "G").indexOf(unit.toUpperCase(Locale.ROOT));
+        return Math.min(Long.parseLong(number), Long.MAX_VALUE >> shift) << shift;
+    }
+
     /// Asks the guard every time, and blocks for that. An earlier answer cannot be reused: a guard that has stopped
     /// everything gives up its groups before the lease ends.
-    HttpReply owner(String group) {
+    private boolean hasLease(GroupName group) {
         var claim = claimOn(group);
         long asked = backend.clock().monotonicNanos();
         boolean valid = claim
-                .flatMap(owned -> backend.lease().left(owned.incarnation(), local(group).value(), owned.epoch()))
+                .flatMap(owned -> backend.lease().left(owned.incarnation(), group.value(), owned.epoch()))
                 .filter(left -> backend.clock().monotonicNanos() - asked < left.toNanos()).isPresent();
-        return valid && claimOn(group).equals(claim) ? HttpReply.text(200, "owner") : NOT_OWNER;
+        return valid && claimOn(group).equals(claim);
     }
 }

@@ -5,13 +5,16 @@ import io.fci.api.service.DashboardCalls.ListenerState;
 import io.fci.api.service.OwnLease;
 import io.fci.config.NodeConfig;
 import io.fci.consensus.Journal;
+import io.fci.core.state.GroupName;
 import io.fci.time.Clock;
 import io.fci.transport.tls.Credentials;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,8 +37,10 @@ public final class HttpService implements AutoCloseable {
     private volatile List<String> concerns = List.of();
 
     /// The parts of the node that requests are answered from.
+    ///
+/// @param servesReads whether a group has a streaming standby here, within a replay lag in bytes
     public record Backend(NodeConfig config, Optional<Credentials> credentials, Journal journal, ApiServices api,
-            OwnLease lease, Clock clock) {}
+            OwnLease lease, Clock clock, BiPredicate<GroupName, OptionalLong> servesReads) {}
 
     /// @param routes called once, in the background, and only if the node has an HTTP port
     public HttpService(Backend backend, Supplier<List<HttpRoute>> routes) {

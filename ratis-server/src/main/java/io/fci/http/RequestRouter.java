@@ -67,7 +67,8 @@ final class RequestRouter implements AutoCloseable {
     void route(HttpExchange exchange) {
         reportingFailure(exchange, () -> {
             var path = exchange.path();
-            if (path.equals("/livez") || path.equals("/readyz") || path.startsWith(HealthEndpoints.OWNER)) {
+            if (path.equals("/livez") || path.equals("/readyz") || path.startsWith(HealthEndpoints.OWNER)
+                    || path.startsWith(HealthEndpoints.STANDBY)) {
                 routeCheck(exchange, path);
             } else {
                 origins.checkHost(exchange).or(() -> checkMethod(exchange, path))
@@ -84,6 +85,9 @@ final class RequestRouter implements AutoCloseable {
             exchange.send(HttpReply.text(200, "live"));
         } else if (path.equals("/readyz")) {
             exchange.send(health.ready());
+        } else if (path.startsWith(HealthEndpoints.STANDBY)) {
+            submit(ownerChecks, exchange, () -> exchange
+                    .send(health.standby(path.substring(HealthEndpoints.STANDBY.length()), queryOf(exchange))));
         } else {
             var group = path.substring(HealthEndpoints.OWNER.length());
             if (health.claimOn(group).isEmpty()) {

@@ -378,7 +378,7 @@ public final class FciServer implements AutoCloseable {
 
     private HttpService serveHttp(Shared shared, GuardNews news, ApiServer api, Optional<MetricsExporter> metrics) {
         return keep(new HttpService(new HttpService.Backend(config, shared.credentials(), shared.journal(),
-                api.services(), new LeaseOfGuard(shared.guard(), news), clock),
+                api.services(), new LeaseOfGuard(shared.guard(), news), clock, shared.copies()::servesReads),
                 () -> metrics.map(MetricsExporter::route).stream().toList()));
     }
 

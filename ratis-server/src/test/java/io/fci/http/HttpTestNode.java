@@ -102,7 +102,8 @@ final class HttpTestNode implements AutoCloseable {
         server.caughtUp();
         ownChannel = channel(tls);
         service = new HttpService(
-                new HttpService.Backend(config, credentials, journal, server.services(), lease, new SystemClock()),
+                new HttpService.Backend(config, credentials, journal, server.services(), lease, new SystemClock(),
+                        (_, _) -> false),
                 () -> List.of(
                         new HttpRoute("/echo", Role.VIEWER, request -> HttpReply.text(200, request.query().toString())),
                         new HttpRoute("/large", Role.OPERATOR, _ -> HttpReply.of(200, "a/b", new byte[LARGE_BYTES]))),

@@ -84,6 +84,8 @@ final class DatabaseOperator {
             case 3, 4 -> request(new Command.RebuildCopy(Database.GROUP, node()));
             case 5 -> update(Database.GROUP, databaseSpec());
             case 6 -> update(PROXY, processSpec().withEveryNode(true));
+            case 7 -> request(new Command.ActOnResource(Database.GROUP,
+                    groups.get(Database.GROUP).role().orElseThrow().name(), Command.ActOnResource.Act.RESTART));
             default -> move(node());
         }
     }

@@ -16,6 +16,7 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -37,8 +38,10 @@ public final class CopyObservation {
     public String configuration = "";
     public String note = "";
     public boolean catchingUp;
-    /// A directory on the data volume in which the copy may create a file. Also read by the probe's thread.
-    public volatile Optional<Path> volume = Optional.empty();
+    /// A directory on each data volume in which the copy may create a file. Other threads use it too.
+    public volatile List<Path> volumes = List.of();
+    public OptionalLong replayLag = OptionalLong.empty();
+    public CopyFacts.Settings settings = CopyFacts.Settings.NONE;
     /// Written by the probe's thread. A server that makes no progress meanwhile is not damaged.
     public volatile boolean volumeStalled;
     /// Becomes known together with the new run of a demotion, so that the log cannot choose a successor without it.
@@ -68,9 +71,15 @@ public final class CopyObservation {
         offer = Optional.empty();
         primary = Optional.empty();
         backlogBytes = 0;
+        replayLag = OptionalLong.empty();
         commitsWait = false;
         catchingUp = false;
         note = "";
+    }
+
+    /// Puts the text, which may be empty, before the other remarks.
+    public void remark(String text) {
+        remarks = text.isEmpty() || remarks.isEmpty() ? text + remarks : text + "; " + remarks;
     }
 
     /// The goal's order to be the primary, if it is meant for this run and this data.
@@ -85,8 +94,9 @@ public final class CopyObservation {
         return new CopyStatus(run, phase, dataId, position, offer, shortened(trouble),
                 new CopyReport.Details(port, backlogBytes, commitsWait, configuration, shortened(note), catchingUp, end,
                         CopyReport.Volume.WORKS, new CopyFacts(persistence, faults,
-                                shortened(remarks, CopyFacts.MAX_REMARKS), former.filter(_ -> dataId.isEmpty()))),
-                primary, saving);
+                                shortened(remarks, CopyFacts.MAX_REMARKS), former.filter(_ -> dataId.isEmpty()),
+                                settings)),
+                primary, saving, replayLag);
     }
 
     /// These texts quote servers and driver programs, and every viewer reads them.

@@ -9,8 +9,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/// Keeps the segments that the archive may lack, beside the data directory. They are copies and not links, because the
+/// Keeps the segments that the archive may lack, on the volume of the WAL. They are copies and not links, because the
 /// server and `pg_rewind` write into old files.
 final class ArchiveSpool {
     /// The spool must not take the space that the server or a rewind needs.
@@ -19,16 +21,22 @@ final class ArchiveSpool {
 
     private final PgLayout layout;
     private final WalFiles wal;
-    private final Path directory;
+    private @Nullable Path directory;
 
     ArchiveSpool(PgLayout layout, WalFiles wal) {
         this.layout = layout;
         this.wal = wal;
-        this.directory = layout.home().resolve("archive");
+    }
+
+    private Path directory() throws IOException {
+        if (directory == null) {
+            directory = layout.spool();
+        }
+        return directory;
     }
 
     List<WalFiles.Segment> segments() throws IOException {
-        return wal.segmentsIn(directory);
+        return wal.segmentsIn(directory());
     }
 
     /// Those in the server's directory that are whole and belong to the set.
@@ -53,8 +61,8 @@ final class ArchiveSpool {
         return (layout.walLimitMegabytes() << 20) / wal.segmentBytes();
     }
 
-    Path file(WalFiles.Segment segment) {
-        return directory.resolve(wal.name(segment));
+    Path file(WalFiles.Segment segment) throws IOException {
+        return directory().resolve(wal.name(segment));
     }
 
     /// Stops at `wal_limit`, or before the volume is full. The archive then gets a gap unless another copy has the
@@ -69,8 +77,9 @@ final class ArchiveSpool {
     }
 
     private void copy(List<WalFiles.Segment> wanted, long limit) throws IOException {
-        var missing = wanted.stream().filter(segment -> !has(segment)).toList();
-        long room = missing.isEmpty() ? 0 : limit - segments().size();
+        var present = Set.copyOf(segments());
+        var missing = wanted.stream().filter(segment -> !present.contains(segment)).toList();
+        long room = missing.isEmpty() ? 0 : limit - present.size();
         for (var segment : missing) {
             if (Thread.currentThread().isInterrupted()) {
                 throw new InterruptedIOException("cancelled");
@@ -82,7 +91,7 @@ final class ArchiveSpool {
         }
     }
 
-    boolean has(WalFiles.Segment segment) {
+    boolean has(WalFiles.Segment segment) throws IOException {
         return Files.exists(file(segment));
     }
 
@@ -92,7 +101,7 @@ final class ArchiveSpool {
     }
 
     private long freeSegments() throws IOException {
-        return layout.freeBytes() / wal.segmentBytes();
+        return Files.getFileStore(Mounts.existing(directory())).getUsableSpace() / wal.segmentBytes();
     }
 
     private long reservedSegments() throws IOException {
@@ -129,7 +138,7 @@ final class ArchiveSpool {
             if (Files.size(next) == wal.segmentBytes()) {
                 DurableFile.sync(next);
                 Files.move(next, file(segment), StandardCopyOption.ATOMIC_MOVE);
-                DurableFile.sync(directory);
+                DurableFile.sync(directory());
             }
             return has(segment);
         } finally {
@@ -149,7 +158,7 @@ final class ArchiveSpool {
                 // The server renames a file before it uses it again.
                 if (Files.exists(wal.file(segment))) {
                     Files.move(next, file(segment), StandardCopyOption.ATOMIC_MOVE);
-                    DurableFile.sync(directory);
+                    DurableFile.sync(directory());
                 }
             }
             return has(segment);
@@ -168,7 +177,7 @@ final class ArchiveSpool {
             Files.deleteIfExists(wal.done(segment));
         }
         if (!segments.isEmpty()) {
-            DurableFile.sync(directory);
+            DurableFile.sync(directory());
         }
         trim();
     }
@@ -181,8 +190,8 @@ final class ArchiveSpool {
         }
     }
 
-    Path unverified() {
-        return layout.home().resolve("archive-unverified");
+    Path unverified() throws IOException {
+        return Path.of(directory() + "-unverified");
     }
 
     /// Keeps a segment that is only assumed to be in the archive, for an operator.
@@ -204,9 +213,6 @@ final class ArchiveSpool {
     }
 
     private Path create() throws IOException {
-        if (Files.notExists(directory)) {
-            DurableFile.sync(Files.createDirectory(directory).getParent());
-        }
-        return directory;
+        return PgData.createDirectories(directory());
     }
 }

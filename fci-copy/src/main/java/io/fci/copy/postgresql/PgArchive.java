@@ -12,8 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Keeps the WAL archive continuous through every change of the primary. PostgreSQL archives only what it has written
 /// itself, and a standby recycles what it has received. One thread runs the rounds of [ArchiveRetention] or of
@@ -51,7 +49,7 @@ final class PgArchive {
 
     /// How many segments a standby keeps without being asked.
     static long keptSegments(PgLayout layout, WalFiles wal) throws IOException {
-        return (PgConfig.walKeepMegabytes(layout.walLimitMegabytes()) << 20) / wal.segmentBytes();
+        return (PgFixedSettings.walKeepMegabytes(layout.walLimitMegabytes()) << 20) / wal.segmentBytes();
     }
 
     void adopted() {
@@ -197,8 +195,7 @@ final class PgArchive {
         }
         var found = findings;
         seen.faults.addAll(found.faults());
-        seen.remarks = Stream.of(found.remark(), seen.remarks).filter(text -> !text.isEmpty())
-                .collect(Collectors.joining("; "));
+        seen.remark(found.remark());
     }
 
     /// The server is about to stop.

@@ -5,9 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.DurableFile;
 import io.fci.copy.wire.LayoutFacts;
+import io.fci.core.replication.PostgresGoal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -22,17 +25,16 @@ public final class PgChecks {
     private PgChecks() {}
 
     /// @param running the group's own copy runs there, under an earlier definition
-    public static LayoutFacts beforeCreation(PgLayout layout, boolean source, boolean running)
+    public static LayoutFacts beforeCreation(PgLayout layout, boolean source, boolean running, PostgresGoal goal)
             throws CopyFailure, IOException, InterruptedException {
-        if (running) {
-            requireUsable(layout);
-            if (PgData.runningServer(layout.data()).isPresent()) {
-                requireSameVersion(layout);
-            }
-        } else {
-            beforeStart(layout);
+        requireUsable(layout);
+        boolean serves = PgData.runningServer(layout.data()).isPresent();
+        if (running && serves) {
+            requireSameVersion(layout);
         }
-        PgData.requireNoMount(layout.data());
+        if (!running) {
+            Mounts.read().requireNoneIn(layout.entries());
+        }
         var settings = new TreeMap<String, String>();
         settings.put("version of PostgreSQL", Integer.toString(layout.version()));
         if (source) {
@@ -43,9 +45,21 @@ public final class PgChecks {
         if (!layout.config().startsWith(layout.data()) || source) {
             settings.put("port", layout.setting("port"));
         }
-        return new LayoutFacts(settings, source ? PgData.size(layout.data().resolve("base")) : 0, layout.freeBytes(),
+        new PgSettingsCheck(layout).requireValid(goal.settings());
+        new PgSettingsCheck(layout).requireFeatures(goal.settings());
+        if (running && serves) {
+            var refusal = PgTls.refusal(layout, goal.address(), Integer.parseInt(layout.setting("port")));
+            refuseIf(refusal.isPresent(), refusal.orElse(""));
+        }
+        // Last, so that a dry run beside the former cluster finds everything else.
+        if (!running) {
+            PatroniCheck.requireAbsent(layout, goal.reusesData());
+            requireStopped(layout);
+        }
+        return new LayoutFacts(settings, source ? PgData.size(List.of(layout.data().resolve("base"))) : 0,
+                layout.freeBytes(),
                 source ? unloggedTables(layout) : 0,
-                PgData.runningServer(layout.data()).isPresent() ? Optional.empty() : PgWalEnd.formerData(layout));
+                serves ? Optional.empty() : PgWalEnd.formerData(layout, goal.reusesData()));
     }
 
     /// Those that have pages, and that a start without FCI would keep. A table's initial fork is empty, unlike an
@@ -53,7 +67,11 @@ public final class PgChecks {
     private static int unloggedTables(PgLayout layout) throws IOException, InterruptedException {
         int count = 0;
         if (layout.shutdownCheckpoint().isPresent()) {
-            for (var database : PgData.list(layout.data().resolve("base"))) {
+            var databases = new ArrayList<>(PgData.list(layout.data().resolve("base")));
+            for (var volume : PgVolume.of(layout.data()).values()) {
+                databases.addAll(volume.isWal() ? List.of() : PgData.list(volume.directory().resolve(volume.name())));
+            }
+            for (var database : databases) {
                 for (var file : Files.isDirectory(database) ? PgData.list(database) : List.<Path>of()) {
                     var name = file.getFileName().toString();
                     if (name.endsWith("_init") && Files.size(file) == 0
@@ -72,6 +90,10 @@ public final class PgChecks {
 
     static void beforeStart(PgLayout layout) throws CopyFailure, IOException, InterruptedException {
         requireUsable(layout);
+        requireStopped(layout);
+    }
+
+    private static void requireStopped(PgLayout layout) throws CopyFailure, IOException {
         var outside = PgData.runningServer(layout.data());
         refuseIf(outside.isPresent(), "PostgreSQL is running in " + layout.data() + " outside FCI (process "
                 + outside.orElse(0L) + "); stop it");
@@ -85,14 +107,15 @@ public final class PgChecks {
             refuseIf(!Files.isExecutable(layout.bin().resolve(program)),
                     layout.bin().resolve(program) + " is not installed");
         }
+        if (!Files.exists(data.resolve("global/pg_control"))) {
+            new PgVolumes(layout, "").requireMounted(data, Optional.empty());
+        }
         refuseIf(!Files.isDirectory(data.getParent()), "the directory " + data.getParent() + " does not exist");
-        refuseIf(!Files.isWritable(data.getParent()), PgServer.USER + " cannot write to " + data.getParent()
-                + ", where FCI keeps its files and sets other data aside");
+        refuseIf(!Files.isWritable(data.getParent()) && !(Files.isWritable(layout.home()) && Files.isWritable(data)),
+                PgServer.USER + " cannot write to " + data.getParent() + "; give that user both " + data
+                        + " and a new directory " + layout.home() + " for FCI's files");
         refuseIf(Files.isSymbolicLink(data), data + " is a symbolic link; give its target as data_directory");
-        refuseIf(
-                Files.exists(data) && !Files.getAttribute(data, "unix:dev")
-                        .equals(Files.getAttribute(data.getParent().toRealPath(), "unix:dev")),
-                data + " is a mount point, which cannot be set aside; use a directory below it");
+        refuseIf(layout.isPinned() && !Files.isWritable(data), PgServer.USER + " must own " + data);
         refuseIf(
                 (layout.home() + "/.s.PGSQL.65535").getBytes(UTF_8).length > MAX_SOCKET_PATH
                         || layout.home().toString().contains(","),
@@ -110,11 +133,8 @@ public final class PgChecks {
         refuseIf(!Files.exists(data.resolve("global/pg_control")),
                 "there is no database in " + data + " to adopt; FCI never creates one");
         requireSameVersion(layout);
-        refuseIf(Files.isSymbolicLink(layout.wal()), layout.wal()
-                + " is a symbolic link, which a clone would not have; move the WAL into the data directory");
-        PgData.requireNoMount(data);
-        refuseIf(!PgData.list(data.resolve("pg_tblspc")).isEmpty(),
-                "the database has tablespaces, which FCI cannot clone");
+        Mounts.read().requireNoneIn(layout.entries());
+        requireVolumes(layout);
         refuseIf(Files.exists(data.resolve("backup_label")) || Files.exists(data.resolve("recovery.signal"))
                 || PgData.isUnverified(data),
                 data + " holds an unfinished restore or clone; complete its recovery first");
@@ -124,6 +144,30 @@ public final class PgChecks {
                 "the database last ran with wal_level = minimal; set it to replica, then start and stop the server"
                         + " once");
         requireOwnConfiguration(layout);
+    }
+
+    static void requireVolumes(PgLayout layout) throws CopyFailure, IOException {
+        var volumes = PgVolume.of(layout.data()).values();
+        requireOutside(layout, volumes);
+        for (var volume : volumes) {
+            refuseIf(volume.entries().isEmpty(), volume.directory() + " lacks the database's "
+                    + (volume.isWal() ? "WAL" : "tablespace") + "; mount its volume");
+        }
+    }
+
+    /// A volume that a link places inside the data directory.
+    static Optional<Path> inside(PgLayout layout, Collection<PgVolume> volumes) {
+        return volumes.stream().map(PgVolume::directory)
+                .filter(directory -> directory.startsWith(layout.data()) && !directory.equals(layout.wal()))
+                .findFirst();
+    }
+
+    static void requireOutside(PgLayout layout, Collection<PgVolume> volumes) throws IOException {
+        var inside = inside(layout, volumes);
+        if (inside.isPresent()) {
+            throw new IOException("the WAL or the tablespace in " + inside.get()
+                    + " cannot be cloned; move it out of the data directory");
+        }
     }
 
     private static void requireSameVersion(PgLayout layout) throws CopyFailure, IOException, InterruptedException {
@@ -139,7 +183,7 @@ public final class PgChecks {
         var start = layout.config().resolveSibling("start.conf");
         refuseIf(DurableFile.read(start).lines().anyMatch(line -> line.matches("\\s*auto\\s*(#.*)?")),
                 "the system would start this cluster at boot; write 'manual' to " + start);
-        var configured = Path.of(layout.setting("data_directory"));
+        var configured = Path.of(layout.withOverlay(layout.config()).setting("data_directory"));
         refuseIf(!configured.equals(layout.data()) && !configured.equals(layout.config().getParent()),
                 layout.config() + " has its data in " + configured + ", not in " + layout.data()
                         + "; give that as data_directory");

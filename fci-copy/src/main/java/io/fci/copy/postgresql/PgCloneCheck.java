@@ -17,8 +17,7 @@ final class PgCloneCheck {
     /// A database may have millions of files, so each call looks at only so many.
     private static final int MAX_FILES_PER_CALL = 1_000;
     /// `pg_basebackup` needs one for the files and one for the WAL. The standby that it replaces frees its own.
-    private static final String STATE = "select exists (select from pg_tablespace where oid >= 16384),"
-            + " (select count(*) from pg_stat_replication where application_name <> 'fci')"
+    private static final String STATE = "select (select count(*) from pg_stat_replication where application_name <> 'fci')"
             + " >= current_setting('max_wal_senders')::int";
 
     private final PgLayout layout;
@@ -32,9 +31,11 @@ final class PgCloneCheck {
     }
 
     Optional<String> obstacle(PgSession session) throws IOException {
-        var row = session.row(STATE);
-        if (row.contains("t")) {
-            return Optional.of(row.getFirst().equals("t") ? "it has tablespaces" : "all max_wal_senders are in use");
+        if (session.row(STATE).contains("t")) {
+            return Optional.of("all max_wal_senders are in use");
+        }
+        if (PgChecks.inside(layout, PgVolume.of(layout.data()).values()).isPresent()) {
+            return Optional.of("it has a tablespace inside its data directory");
         }
         if (unreadable.filter(PgCloneCheck::isUnreadable).isEmpty()) {
             unreadable = PgData.list(layout.data()).stream().filter(PgCloneCheck::isUnreadable).findFirst();
@@ -52,6 +53,11 @@ final class PgCloneCheck {
     private Optional<Path> continueScan() throws IOException {
         if (open.isEmpty()) {
             enter(layout.data());
+            for (var volume : PgVolume.of(layout.data()).values()) {
+                if (!volume.isWal()) {
+                    enter(volume.directory().resolve(volume.name()));
+                }
+            }
         }
         for (int count = 0; count < MAX_FILES_PER_CALL && !open.isEmpty(); count++) {
             var next = next().filter(file -> !file.equals(layout.wal()));

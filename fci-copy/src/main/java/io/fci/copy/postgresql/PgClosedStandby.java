@@ -56,7 +56,7 @@ final class PgClosedStandby implements PgStage {
         }
         var lead = seen.lead(goal);
         if (lead.isPresent()) {
-            return driver.enter(new PgPromotion(driver, lead.get(), false));
+            return driver.enter(new PgPromotion(driver, lead.get(), PgPromotion.Trigger.SIGNAL));
         }
         boolean receives = !server.processes("walreceiver").isEmpty();
         seen.enter(CopyReport.Phase.STANDBY);

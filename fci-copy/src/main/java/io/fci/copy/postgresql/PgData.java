@@ -1,25 +1,20 @@
 package io.fci.copy.postgresql;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.DurableFile;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/// The data directory of a copy: its identity, and the only code that erases it.
+/// The data directory of a copy and its identity.
 final class PgData {
     static final String ID_FILE = "fci.copy";
     /// In place of the ID, until the copy has reached the primary's timeline.
@@ -38,7 +33,8 @@ final class PgData {
 
     /// Empty unless the directory holds a whole copy of this group.
     Optional<String> id() throws IOException {
-        return mark().filter(mark -> !mark.equals(REBUILT) && Files.notExists(data.resolve("backup_label")));
+        return mark().filter(mark -> !mark.equals(REBUILT) && Files.notExists(data.resolve("backup_label"))
+                && Files.exists(data.resolve("PG_VERSION")));
     }
 
     private Optional<String> mark() throws IOException {
@@ -74,7 +70,7 @@ final class PgData {
 
     /// Whether the directory holds a copy of this group.
     boolean mayErase() throws IOException {
-        return id().isPresent() || mark().equals(Optional.of(REBUILT));
+        return mark().filter(mark -> mark.equals(REBUILT) || Files.notExists(data.resolve("backup_label"))).isPresent();
     }
 
     /// Whether any group has rebuilt the directory, and has not seen it catch up.
@@ -82,74 +78,36 @@ final class PgData {
         return DurableFile.read(data.resolve(ID_FILE)).strip().endsWith(" " + REBUILT);
     }
 
-    /// Where a copy is rewound or cloned. Half-finished data is never in the data directory, so nothing that an
-    /// operator puts there can be taken for it.
-    Path work() {
-        return layout.home().resolve("rebuild");
+    void markAsRebuilt(Path directory) throws IOException {
+        DurableFile.write(directory.resolve(ID_FILE), prefix(directory) + REBUILT + "\n");
     }
 
-    /// Erases what an interrupted rebuild has left.
-    void clearWork() throws IOException {
-        requireNoMount(layout.home());
-        deleteTree(work());
-        deleteTree(discarded());
+    PgVolumes volumes() {
+        return new PgVolumes(layout, owner);
     }
 
-    private Path discarded() {
-        return layout.home().resolve("discarded");
-    }
-
-    /// Moves this group's copy into the work directory. It has no ID from here on, whatever happens.
-    void moveToWork() throws IOException {
-        if (!mayErase()) {
-            throw new IOException(data + " is no longer this group's copy");
+    /// With a number if the name is taken.
+    static Path freeName(Path wanted) {
+        var name = wanted;
+        for (int number = 2; Files.exists(name, LinkOption.NOFOLLOW_LINKS); number++) {
+            name = Path.of(wanted + "." + number);
         }
-        requireNoMount(data);
-        move(data, work());
+        return name;
     }
 
-    /// Replaces the data directory with the work directory. Data that is not a copy of this group is renamed.
-    void install() throws IOException {
-        DurableFile.write(work().resolve(ID_FILE), prefix(work()) + REBUILT + "\n");
-        Files.setPosixFilePermissions(work(), PosixFilePermissions.fromString(
-                Files.getPosixFilePermissions(work().resolve("PG_VERSION")).contains(PosixFilePermission.GROUP_READ)
-                        ? "rwxr-x---"
-                        : "rwx------"));
-        requireNoMount(data);
-        if (mayErase()) {
-            move(data, discarded());
-        } else if (!list(data).isEmpty()) {
-            var aside = data.resolveSibling(data.getFileName() + ".before-fci");
-            for (int number = 2; Files.exists(aside, LinkOption.NOFOLLOW_LINKS); number++) {
-                aside = data.resolveSibling(data.getFileName() + ".before-fci." + number);
-            }
-            move(data, aside);
-            System.err.println("fci-copy: moved the data that was here to " + aside);
+    /// Durably, and for the server's user alone.
+    static Path createDirectories(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            createDirectories(directory.getParent());
+            Files.createDirectory(directory,
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            DurableFile.sync(directory);
+            DurableFile.sync(directory.getParent());
         }
-        move(work(), data);
-        clearWork();
+        return directory;
     }
 
-    /// A file system that is mounted below the directory would move with it, and be erased with it. One that is mounted
-    /// on it prevents every rename.
-    static void requireNoMount(Path directory) throws IOException {
-        if (Files.notExists(directory)) {
-            return;
-        }
-        var prefix = directory.toRealPath() + "/";
-        // Not Files.lines: an unrelated mount point need not be valid UTF-8.
-        try (var table = new BufferedReader(
-                new InputStreamReader(Files.newInputStream(Path.of("/proc/self/mountinfo")), UTF_8))) {
-            // The kernel writes spaces and backslashes as octal escapes.
-            var point = table.lines().map(line -> line.split(" ", -1)[4].translateEscapes())
-                    .filter(each -> (each + "/").startsWith(prefix)).findFirst();
-            if (point.isPresent()) {
-                throw new IOException(point.get() + " is a mount point, which a clone cannot replace; unmount it");
-            }
-        }
-    }
-
-    private static void move(Path from, Path to) throws IOException {
+    static void move(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         DurableFile.sync(from.getParent());
         DurableFile.sync(to.getParent());
@@ -173,13 +131,10 @@ final class PgData {
         }
     }
 
-    static long size(Path path) throws IOException {
-        if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            return path.toFile().length();
-        }
+    static long size(List<Path> trees) throws IOException {
         long bytes = 0;
-        for (var entry : list(path)) {
-            bytes += size(entry);
+        for (var tree : trees) {
+            bytes += Files.isDirectory(tree, LinkOption.NOFOLLOW_LINKS) ? size(list(tree)) : tree.toFile().length();
         }
         return bytes;
     }

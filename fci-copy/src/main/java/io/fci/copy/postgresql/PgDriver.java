@@ -5,6 +5,7 @@ import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.DurableFile;
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.replication.PostgresGoal;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -29,18 +31,22 @@ public final class PgDriver implements CopyDriver {
     final CopyObservation seen;
     final Runnable wake;
     final PgTimelines timelines;
+    final PgSettings settings;
     private PgStage stage = this::open;
     private Optional<PgData> data = Optional.empty();
     private Optional<PgRole> role = Optional.empty();
     private Optional<PgServer> server = Optional.empty();
     private Optional<PgHealth> health = Optional.empty();
+    private Optional<DeclaredSlots> slots = Optional.empty();
+    private PostgresGoal lastGoal = PostgresGoal.NONE;
     private Optional<PgArchive> archive = Optional.empty();
     private OptionalLong unreportedTerm = OptionalLong.empty();
 
     /// @param wake causes the next step at once
     public PgDriver(PgLayout layout, String node, CopyObservation seen, Runnable wake)
             throws CopyFailure, IOException, InterruptedException {
-        this.layout = layout;
+        this.layout = layout.withOverlay(layout.home().resolve(PgLayout.OVERLAY));
+        this.settings = new PgSettings(this.layout);
         this.node = node;
         this.seen = seen;
         this.wake = wake;
@@ -53,23 +59,30 @@ public final class PgDriver implements CopyDriver {
     public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
         seen.faults.clear();
         seen.remarks = "";
+        lastGoal = goal.postgres();
+        var primary = goal.task() instanceof CopyGoal.Follow task
+                ? Optional.of(access(task))
+                : Optional.<PgPrimaryAccess>empty();
         try {
             if (health.isPresent()) {
                 server().process.requireAlive();
                 data().requirePresent();
                 server().config.setPeers(goal.peers());
+                health().follow(goal.postgres());
             }
-            archive.ifPresent(each -> each.follow(goal.task() instanceof CopyGoal.Follow primary
-                    ? Optional.of(access(primary))
-                    : Optional.empty()));
+            // A signal would kill a postmaster that has only just started.
+            if (server.isPresent() && server().config.followSlots(goal) && health.isPresent()) {
+                server().signal("HUP");
+            }
+            archive.ifPresent(each -> each.follow(primary));
             long pause = stage.step(goal, now);
-            if (health.isPresent()) {
-                health.get().describe(seen);
-            }
-            if (archive.isPresent()) {
-                archive().describe(seen);
-            }
+            describe(primary);
             return pause;
+        } catch (CopyFailure e) {
+            if (primary.isPresent() && server.filter(each -> !each.process.isAlive()).isPresent()) {
+                prepareTablespaces(primary.get());
+            }
+            throw e;
         } catch (IOException e) {
             if (e instanceof PgSession.Rejected rejected && rejected.isRefusal()) {
                 // The server is alive, and the open session may be the last one that FCI gets.
@@ -82,6 +95,39 @@ public final class PgDriver implements CopyDriver {
                 server().closeSession();
             }
             throw new IOException("PostgreSQL: " + (e instanceof FileSystemException ? e : e.getMessage()), e);
+        }
+    }
+
+    private void describe(Optional<PgPrimaryAccess> primary) throws IOException, CopyFailure {
+        if (health.isPresent()) {
+            health().describe(seen);
+            slots.orElseThrow().exchange(lastGoal.settings(), primary, seen);
+        }
+        server.ifPresent(running -> settings.describe(seen, running.config));
+        if (archive.isPresent()) {
+            archive().describe(seen);
+        }
+    }
+
+    /// The replay of a new tablespace ends a standby that lacks its directory, and commits then wait.
+    private void prepareTablespaces(PgPrimaryAccess primary) throws CopyFailure, InterruptedException {
+        PgSource source;
+        try {
+            source = PgSource.of(primary, false, Duration.ofSeconds(1));
+        } catch (IOException e) {
+            System.err.println("fci-copy: cannot ask the primary for its tablespaces: " + e.getMessage());
+            return;
+        }
+        try {
+            var own = PgVolume.of(layout.data()).keySet();
+            for (var tablespace : source.tablespaces()) {
+                if (source.volumes().volumes().contains(tablespace.volume())
+                        && own.stream().noneMatch(link -> link.endsWith(tablespace.id()))) {
+                    data().volumes().prepare(tablespace.volume(), source.volumes());
+                }
+            }
+        } catch (IOException e) {
+            throw new CopyFailure("PostgreSQL has exited, and " + e.getMessage());
         }
     }
 
@@ -122,15 +168,16 @@ public final class PgDriver implements CopyDriver {
             prepare(goal);
             // Only a group without a primary may be about to adopt other data in place of this.
             if (data().id().isEmpty() && goal.task() instanceof CopyGoal.Seal) {
-                seen.former = formerData();
+                seen.former = formerData(goal.postgres().reusesData());
             }
         }
         if (goal.adopt() && data().id().isEmpty()) {
             PgChecks.beforeAdoption(layout);
+            PatroniCheck.requireAbsent(layout, goal.postgres().reusesData());
             if (goal.protectsUnlogged()) {
                 PgChecks.requireNoUnloggedRows(layout);
             }
-            data().identify(CopyObservation.randomId());
+            takeData();
             archive().adopted();
         }
         seen.dataId = data().id().orElse("");
@@ -139,6 +186,11 @@ public final class PgDriver implements CopyDriver {
             if (!data().mayErase()) {
                 // This node may have been down when the group was created.
                 PgChecks.requireOwnConfiguration(layout);
+                PatroniCheck.requireAbsent(layout, goal.postgres().reusesData());
+                if (goal.postgres().reusesData()) {
+                    seen.enter(CopyReport.Phase.EMPTY);
+                    return enter(new PgReuse(this, primary));
+                }
             }
             return enter(new PgRebuild(this, primary));
         }
@@ -150,9 +202,15 @@ public final class PgDriver implements CopyDriver {
         return enter(new PgStartup(this));
     }
 
-    private Optional<FormerData> formerData() throws InterruptedException {
+    /// Makes the data that is here this group's copy.
+    void takeData() throws IOException {
+        DurableFile.delete(layout.data().resolve(PgSettings.FILE));
+        data().identify(CopyObservation.randomId());
+    }
+
+    private Optional<FormerData> formerData(boolean unmarked) throws InterruptedException {
         try {
-            return PgWalEnd.formerData(layout);
+            return PgWalEnd.formerData(layout, unmarked);
         } catch (IOException e) {
             System.err.println("fci-copy: cannot read the data of a former group: " + e.getMessage());
             return Optional.of(new FormerData("", CopyPosition.UNKNOWN, List.of()));
@@ -174,16 +232,39 @@ public final class PgDriver implements CopyDriver {
         } catch (IOException e) {
             throw new CopyFailure("cannot write to " + layout.home() + ": " + e);
         }
-        seen.volume = Optional.of(layout.home());
+        seen.volumes = List.of(layout.home());
         role = Optional.of(new PgRole(goal.secret()));
         data = Optional.of(new PgData(layout, CopyObservation.ownerOf(goal) + " " + node));
         archive = Optional.of(new PgArchive(layout, CopyObservation.ownerOf(goal), node));
     }
 
     void start(CopyGoal goal, PgConfig.Managed managed) throws InterruptedException, CopyFailure {
+        settings.beginStart(goal.postgres());
+        launch(goal, managed, false);
+    }
+
+    /// @return false if the server has failed with the last working settings too
+    boolean restartWithEarlierSettings(CopyGoal goal) throws IOException, InterruptedException, CopyFailure {
+        if (!settings.fallBack()) {
+            return false;
+        }
+        endChecks();
+        server().kill();
+        launch(goal, server().config.managed(), false);
+        return true;
+    }
+
+    /// @param promotes whether the server becomes the goal's primary by itself; see [PgLowering]
+    void launch(CopyGoal goal, PgConfig.Managed managed, boolean promotes) throws InterruptedException, CopyFailure {
         try {
+            var missing = data().volumes().markNew();
+            if (missing.isPresent()) {
+                throw new CopyFailure(missing.get());
+            }
+            seen.volumes = data().volumes().record();
+            var config = configure(promotes);
             archive().beforeStart();
-            server = Optional.of(new PgServer(layout, goal, managed, wake));
+            server = Optional.of(new PgServer(layout, goal, config, managed, wake));
             archive().start(server());
         } catch (IOException e) {
             throw new CopyFailure(
@@ -192,10 +273,25 @@ public final class PgDriver implements CopyDriver {
         seen.port = server().port;
     }
 
+    private PgConfig configure(boolean promotes) throws IOException, InterruptedException {
+        while (true) {
+            try {
+                return new PgConfig(layout, settings.current(),
+                        promotes ? OptionalLong.of(timelines.target()) : OptionalLong.empty());
+            } catch (IOException e) {
+                if (!settings.fallBack()) {
+                    throw e;
+                }
+                System.err.println("fci-copy: " + e.getMessage());
+            }
+        }
+    }
+
     /// The server accepts connections, and has to keep doing so.
     void beginChecks() {
         if (health.isEmpty()) {
-            health = Optional.of(new PgHealth(layout, server(), role()));
+            health = Optional.of(new PgHealth(this, lastGoal));
+            slots = Optional.of(new DeclaredSlots(layout, server()));
         }
     }
 
@@ -217,7 +313,7 @@ public final class PgDriver implements CopyDriver {
             if (stopping.process.isAlive() && later - now < limitMillis) {
                 if (later - checkedAt.get() >= ARCHIVER_MILLIS) {
                     checkedAt.set(later);
-                    stopping.abandonArchiver();
+                    hurry(stopping);
                 }
                 return BUSY_MILLIS;
             }
@@ -230,6 +326,13 @@ public final class PgDriver implements CopyDriver {
         });
         stopping.shutDown();
         return 0;
+    }
+
+    private void hurry(PgServer stopping) throws IOException, InterruptedException {
+        if (!lastGoal.settings().slots().isEmpty()) {
+            stopping.abandonSlotClients();
+        }
+        stopping.abandonArchiver();
     }
 
     /// The checkpoint of a shutdown is the last record, so a standby that has a part of it has every commit.
@@ -247,12 +350,13 @@ public final class PgDriver implements CopyDriver {
         }
     }
 
-    private void endChecks() throws InterruptedException {
+    void endChecks() throws InterruptedException {
         if (archive.isPresent()) {
             archive().stop();
         }
         if (health.isPresent()) {
             health.get().cancel();
+            slots.orElseThrow().cancel();
             health = Optional.empty();
         }
     }
@@ -266,13 +370,13 @@ public final class PgDriver implements CopyDriver {
             // A node without a daemon stops its primary this way. A suspension uses up only one of these waits.
             for (long waited = ARCHIVER_MILLIS; !server().process
                     .awaitExit(ARCHIVER_MILLIS); waited += ARCHIVER_MILLIS) {
-                server().abandonArchiver();
+                hurry(server());
                 if (server().isSynchronousPrimary && waited >= PgPrimary.SHUTDOWN_MILLIS) {
                     System.err.println("fci-copy: the primary's shutdown takes too long; killing it");
                     server().kill();
                 }
             }
-            server().config.discard();
+            server().config.files.discard();
             noteFinalPosition();
         }
         if (data.isPresent() && data().id().isPresent()) {

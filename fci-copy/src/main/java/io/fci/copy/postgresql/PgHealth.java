@@ -4,6 +4,7 @@ import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.replication.PostgresGoal;
 import io.fci.core.state.CopyFacts;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
 /// serves old connections, and a hung disk still answers queries. Thread-safe.
 final class PgHealth {
     private static final long INTERVAL_MILLIS = 2_000;
+    private static final int CHECKS_PER_CERTIFICATE = 5;
     private static final int MAX_ARCHIVE_FAILURES = 3;
     private static final String OUT_OF_TRANSACTION_IDS = "54000";
     private static final String READ_ONLY = "default_transaction_read_only";
@@ -25,13 +27,16 @@ final class PgHealth {
 
     private final PgLayout layout;
     private final PgServer server;
-    private final PgRole role;
+    private final PgDriver driver;
     private final PgCloneCheck cloneCheck;
     private final BackgroundJob<Void> job;
     private volatile Optional<CopyGoal.Lead> primary = Optional.empty();
     private volatile Findings findings = new Findings();
     private volatile String configuration = "";
+    private volatile PostgresGoal goal;
     private int archiveFailures;
+    private int checks;
+    private Optional<String> certificate = Optional.empty();
 
     /// Of one check, which alone changes them.
     private static final class Findings {
@@ -41,10 +46,11 @@ final class PgHealth {
         String trouble = "";
     }
 
-    PgHealth(PgLayout layout, PgServer server, PgRole role) {
-        this.layout = layout;
-        this.server = server;
-        this.role = role;
+    PgHealth(PgDriver driver, PostgresGoal goal) {
+        this.driver = driver;
+        this.layout = driver.layout;
+        this.server = driver.server();
+        this.goal = goal;
         this.cloneCheck = new PgCloneCheck(layout);
         this.job = new BackgroundJob<>(() -> {
             try {
@@ -60,6 +66,10 @@ final class PgHealth {
 
     void lead(CopyGoal.Lead lead) {
         primary = Optional.of(lead);
+    }
+
+    void follow(PostgresGoal next) {
+        goal = next;
     }
 
     /// Adds its findings.
@@ -81,7 +91,7 @@ final class PgHealth {
 
     private void check() throws InterruptedException {
         var found = new Findings();
-        found.notes.addAll(server.config.remarks);
+
         var failing = "PostgreSQL accepts no connection: ";
         try (var session = connect(found)) {
             var lead = primary;
@@ -131,12 +141,32 @@ final class PgHealth {
             inspectSlots(session, lead.isPresent(), found);
             if (lead.isPresent()) {
                 inspectPrimary(session, found);
-                role.ensure(session);
+                driver.role().ensure(session);
                 PgSlots.maintain(session, lead.get());
             }
+        } catch (IOException e) {
+            found.notes.add(e.getMessage());
+        }
+        try {
+            inspectHost(found);
             maintainConfiguration(session, found);
         } catch (IOException e) {
             found.notes.add(e.getMessage());
+        }
+    }
+
+    private void inspectHost(Findings found) throws IOException, InterruptedException {
+        if (certificate.isPresent() || checks++ % CHECKS_PER_CERTIFICATE == 0) {
+            certificate = PgTls.refusal(layout, goal.address(), server.port);
+        }
+        certificate.ifPresent(why -> {
+            found.faults.add(CopyFacts.Fault.CERTIFICATE_REJECTED);
+            found.remarks.add(why);
+        });
+        var volumes = driver.data().volumes();
+        found.trouble = volumes.markNew().orElse("");
+        if (found.trouble.isEmpty()) {
+            driver.seen.volumes = volumes.record();
         }
     }
 
@@ -158,12 +188,19 @@ final class PgHealth {
             server.config.freeze(Optional.empty());
             server.signal("HUP");
         }
-        configuration = digest(session);
+        var digest = digest(session);
+        if (!digest.equals(configuration)) {
+            configuration = digest;
+            server.config.fixed.refresh();
+        }
+        driver.settings.readPendingRestart(session);
+        driver.settings.reload(goal, server);
     }
 
-    private static void inspectSlots(PgSession session, boolean primary, Findings found) throws IOException {
+    private void inspectSlots(PgSession session, boolean primary, Findings found) throws IOException {
         var slots = session.query("select slot_name, active from pg_replication_slots where not temporary"
-                + " and not starts_with(slot_name, '" + PgPrimaryAccess.SLOT_PREFIX + "') order by active, 1 limit 10");
+                + " and not starts_with(slot_name, '" + PgPrimaryAccess.SLOT_PREFIX + "') and slot_name <> all ('{"
+                + String.join(",", goal.settings().slotNames()) + "}') order by active, 1 limit 10");
         if (!slots.isEmpty()) {
             found.remarks.add("its replication slots do not fail over: "
                     + slots.stream().map(List::getFirst).collect(Collectors.joining(", ")));
@@ -183,7 +220,7 @@ final class PgHealth {
             found.faults.add(CopyFacts.Fault.ARCHIVE_FAILS);
         }
         // The value in the session may also be that of FCI's own role or database.
-        if (server.config.user.isOn(READ_ONLY)
+        if ((server.config.user.isOn(READ_ONLY) || driver.settings.current().parameters().containsKey(READ_ONLY))
                 && session.row("select reset_val from pg_settings where name = '" + READ_ONLY + "'").contains("on")) {
             found.faults.add(CopyFacts.Fault.REFUSES_WRITES);
             found.remarks.add(READ_ONLY + " is on");

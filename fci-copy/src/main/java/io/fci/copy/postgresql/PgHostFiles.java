@@ -23,9 +23,9 @@ final class PgHostFiles {
     /// The saved paths, relative to the data directory, one on each line.
     private final Path list;
 
-    PgHostFiles(PgLayout layout) {
+    PgHostFiles(PgLayout layout) throws IOException {
         this.layout = layout;
-        this.kept = layout.home().resolve("host-files");
+        this.kept = layout.scratch().resolve("host-files");
         this.list = layout.home().resolve("host-files.list");
     }
 

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fci.copy.driver.DurableFile;
 import io.fci.copy.driver.ToolRun;
+import io.fci.core.state.Replicated;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,16 +22,33 @@ import java.util.stream.Stream;
 
 /// Where a copy's files and programs are.
 ///
-/// @param walLimitBytes 0: a fifth of the volume
-public record PgLayout(Path data, Path bin, Path config, long walLimitBytes) {
+/// @param walLimitBytes 0: a fifth of the WAL's volume
+/// @param overlay a file that includes `config` and adds the group's parameters; absent if there are none
+public record PgLayout(Path data, Path bin, Path config, long walLimitBytes, Replicated.Tls tls, Path overlay) {
+    static final String OVERLAY = "group.conf";
+    /// Without the first, no server starts. With the other two, the directory still counts as a copy.
+    private static final Map<String, Integer> REMOVAL_ORDER = Map.of("PG_VERSION", -1, "global", 1, PgData.ID_FILE, 2);
     private static final Pattern LOCATION = Pattern.compile("([0-9A-F]{1,8})/([0-9A-F]{1,8})");
     private static final Pattern VARIABLE = Pattern
             .compile("\\s*([A-Za-z_]\\w*)\\s*(?:=|\\s)\\s*(?:'((?:[^'\\\\]|\\\\.|'')*+)'|([^\\s#']+))\\s*(?:#.*)?");
     static final Duration TOOL_TIMEOUT = Duration.ofSeconds(30);
 
+    PgLayout(Path data, Path bin, Path config, long walLimitBytes) {
+        this(data, bin, config, walLimitBytes, Replicated.Tls.UNVERIFIED, config);
+    }
+
     public static PgLayout of(List<String> arguments) {
-        return new PgLayout(Path.of(arguments.get(0)), Path.of(arguments.get(1)), Path.of(arguments.get(2)),
-                Long.parseLong(arguments.get(3)));
+        var config = Path.of(arguments.get(2));
+        return new PgLayout(Path.of(arguments.get(0)), Path.of(arguments.get(1)), config,
+                Long.parseLong(arguments.get(3)),
+                arguments.size() < 6
+                        ? Replicated.Tls.UNVERIFIED
+                        : new Replicated.Tls(arguments.get(4), Boolean.parseBoolean(arguments.get(5))),
+                config);
+    }
+
+    PgLayout withOverlay(Path file) {
+        return new PgLayout(data, bin, config, walLimitBytes, tls, file);
     }
 
     /// FCI's own files. They are outside the data directory, which a clone or a rewind replaces.
@@ -41,6 +60,43 @@ public record PgLayout(Path data, Path bin, Path config, long walLimitBytes) {
         return data.resolve("pg_wal");
     }
 
+    /// Whether the data directory cannot be renamed, so that its entries are moved instead.
+    boolean isPinned() throws IOException {
+        var mounts = Mounts.read();
+        return Files.isDirectory(data) && (mounts.has(data) || mounts.has(wal()) || !Files.isWritable(data.getParent())
+                || !Files.getAttribute(data, "unix:dev")
+                        .equals(Files.getAttribute(data.getParent().toRealPath(), "unix:dev")));
+    }
+
+    /// For files that are renamed into the data directory.
+    Path scratch() throws IOException {
+        return isPinned() ? data.resolve(PgVolume.SCRATCH) : home();
+    }
+
+    /// For segments that are renamed or linked into the WAL's directory.
+    Path spool() throws IOException {
+        var parent = Files.isSymbolicLink(wal()) || Mounts.read().has(wal())
+                ? wal().resolve(PgVolume.SCRATCH)
+                : scratch();
+        // A rewind honours that prefix only below the top.
+        return parent.resolve(parent.equals(home()) ? "archive" : "pgsql_tmp.archive");
+    }
+
+    /// What a rebuild replaces in the data directory, in the order in which it may be removed.
+    List<Path> entries() throws IOException {
+        return entriesOf(data);
+    }
+
+    List<Path> entriesOf(Path directory) throws IOException {
+        var kept = isPinned()
+                ? List.of("lost+found", PgVolume.SCRATCH, PgVolume.ASIDE, "fci.probe", "fci.probe.new",
+                        Mounts.read().has(wal()) ? PgVolume.WAL : "")
+                : List.<String>of();
+        return PgData.list(directory).stream().filter(entry -> !kept.contains(entry.getFileName().toString()))
+                .sorted(Comparator.comparing(entry -> REMOVAL_ORDER.getOrDefault(entry.getFileName().toString(), 0)))
+                .toList();
+    }
+
     List<String> command(String program, List<String> arguments) {
         return Stream.concat(Stream.of(bin.resolve(program).toString()), arguments.stream()).toList();
     }
@@ -49,11 +105,11 @@ public record PgLayout(Path data, Path bin, Path config, long walLimitBytes) {
         return ToolRun.of(command(program, List.of(arguments)), Map.of("LC_ALL", "C"), timeout).require();
     }
 
-    /// The value that the user's files give a setting.
+    /// The value that the user's files and the group give a setting.
     String setting(String name) throws IOException, InterruptedException {
         return run(TOOL_TIMEOUT, "postgres", "-C", name, "-D",
                 (Files.isDirectory(data) ? data : config.getParent()).toString(),
-                "--config-file=" + config);
+                "--config-file=" + (Files.exists(overlay) ? overlay : config));
     }
 
     /// The variables that `pg_ctlcluster` would give the server, which passes them on to its archive command.
@@ -100,10 +156,12 @@ public record PgLayout(Path data, Path bin, Path config, long walLimitBytes) {
     }
 
     long walLimitMegabytes() throws IOException {
-        return (walLimitBytes > 0 ? walLimitBytes : Files.getFileStore(data).getTotalSpace() / 5) >> 20;
+        return (walLimitBytes > 0
+                ? walLimitBytes
+                : Files.getFileStore(Mounts.existing(wal())).getTotalSpace() / 5) >> 20;
     }
 
     long freeBytes() throws IOException {
-        return Files.getFileStore(data.getParent()).getUsableSpace();
+        return Files.getFileStore(Mounts.existing(data)).getUsableSpace();
     }
 }

@@ -128,7 +128,7 @@ final class PgPrimary implements PgStage {
         driver.seen.primary = Optional
                 .of(new CopyStatus.Primary(epoch, fork, set.version(), set.isAcknowledged(), set.isTampered(),
                         checkpoint.filter(BackgroundJob::isDone).isPresent(), followers,
-                        driver.server().config.waitsForReplay() || replayWaits.areRecent()));
+                        driver.server().config.fixed.waitsForReplay() || replayWaits.areRecent()));
     }
 
     private BackgroundJob<Boolean> inBackground(String... statements) {

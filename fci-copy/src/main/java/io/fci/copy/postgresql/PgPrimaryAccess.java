@@ -1,12 +1,14 @@
 package io.fci.copy.postgresql;
 
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyPosition;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// How a copy reaches the primary that it follows. The password is in a file, never in a command or a setting.
@@ -39,7 +41,7 @@ record PgPrimaryAccess(PgLayout layout, CopyGoal.Follow primary, String node) {
     }
 
     String forStreaming(String dataId) {
-        return common() + STREAMING + " application_name=" + dataId;
+        return common() + STREAMING + " dbname=postgres application_name=" + dataId;
     }
 
     String forTools() {
@@ -48,7 +50,8 @@ record PgPrimaryAccess(PgLayout layout, CopyGoal.Follow primary, String node) {
 
     private String common() {
         return "host=" + primary.host().replace("[", "").replace("]", "") + " port=" + primary.port() + " user=" + ROLE
-                + " passfile='" + passwordFile(layout) + "' gssencmode=disable connect_timeout=5";
+                + " passfile='" + passwordFile(layout) + "' gssencmode=disable connect_timeout=5"
+                + PgTls.options(layout);
     }
 
     /// Fails unless the server is still the primary of the epoch.
@@ -61,6 +64,15 @@ record PgPrimaryAccess(PgLayout layout, CopyGoal.Follow primary, String node) {
             throw new IOException("the server on " + primary.host() + " is not the primary of this epoch");
         }
         return answer.substring("primary".length()).strip();
+    }
+
+    /// Where the earlier timelines end.
+    List<CopyPosition> history() throws IOException, InterruptedException {
+        return PgTimelines.ancestors(ask(historyColumn(), PgLayout.TOOL_TIMEOUT));
+    }
+
+    String historyColumn() {
+        return "encode(pg_read_binary_file('pg_wal/" + PgTimelines.fileName(primary.term()) + "'), 'escape')";
     }
 
     /// As a WAL sender, which needs no free connection: commits that wait for this copy may hold them all.

@@ -14,15 +14,22 @@ final class PgPromotion implements PgStage {
 
     private final PgDriver driver;
     private final CopyGoal.Lead lead;
-    private final boolean connectable;
+    private final Trigger trigger;
     private long requestedAt = -1;
     private boolean slotsExist;
 
-    /// @param connectable whether the standby accepts connections
-    PgPromotion(PgDriver driver, CopyGoal.Lead lead, boolean connectable) {
+    enum Trigger {
+SESSION,
+/// For a standby that accepts no connections.
+SIGNAL,
+/// The server promotes itself.
+NONE
+}
+
+PgPromotion(PgDriver driver, CopyGoal.Lead lead, Trigger trigger) {
         this.driver = driver;
         this.lead = lead;
-        this.connectable = connectable;
+        this.trigger = trigger;
         driver.seen.enter(CopyReport.Phase.PRIMARY);
     }
 
@@ -33,7 +40,7 @@ final class PgPromotion implements PgStage {
         if (driver.seen.lead(goal).filter(each -> each.epoch() == lead.epoch()).isEmpty()) {
             return PgPrimary.demote(driver, OptionalLong.empty(), now);
         }
-        if (requestedAt < 0) {
+        if (requestedAt < 0 && trigger != Trigger.NONE) {
             request(now);
             requestedAt = now;
         }
@@ -72,7 +79,7 @@ final class PgPromotion implements PgStage {
         driver.archive().beforePromotion();
         driver.timelines.completeForkSegments(false);
         driver.timelines.skipTo(lead.term());
-        if (!connectable) {
+        if (trigger == Trigger.SIGNAL) {
             driver.layout.run(PgLayout.TOOL_TIMEOUT, "pg_ctl", "promote", "--no-wait", "-D",
                     driver.layout.data().toString());
             return;

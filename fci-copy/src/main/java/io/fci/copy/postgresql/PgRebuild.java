@@ -6,6 +6,7 @@ import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.PostgresSettings;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -33,13 +34,16 @@ final class PgRebuild implements PgStage {
     private final PgDriver driver;
     private final CopyGoal.Follow primary;
     private final PgPrimaryAccess access;
-    private final PgHostFiles hostFiles;
+
     /// Whether the replay is known to have passed the fork.
     private final boolean diverged;
     private volatile boolean rewinds;
     /// Whether the last attempt got past its checks.
     private volatile boolean began;
     private Optional<BackgroundJob<Boolean>> job = Optional.empty();
+    private volatile Optional<PgClone> clone = Optional.empty();
+    /// Whether commits cannot do without this copy.
+    private volatile boolean needed;
     private int unreadableAttempts;
     private long retryAt;
     private long retryMillis = MIN_RETRY_MILLIS;
@@ -55,7 +59,7 @@ final class PgRebuild implements PgStage {
         this.driver = driver;
         this.primary = primary;
         this.access = driver.access(primary);
-        this.hostFiles = new PgHostFiles(driver.layout);
+
         this.rewinds = rewinds;
     }
 
@@ -71,13 +75,15 @@ final class PgRebuild implements PgStage {
         if (!goal.task().equals(primary)) {
             return driver.enter(driver::open);
         }
+        needed = goal.needed();
         if (job.isEmpty() && now >= retryAt) {
             began = false;
-            job = Optional.of(new BackgroundJob<>(this::rebuild, driver.wake));
+            job = Optional.of(new BackgroundJob<>(() -> rebuild(goal.postgres().settings()), driver.wake));
         }
         driver.seen.enter(rewinds ? CopyReport.Phase.REWINDING : CopyReport.Phase.CLONING);
         driver.seen.dataId = driver.data().id().orElse("");
         driver.seen.note = began && job.isPresent() ? "" : problem;
+        driver.seen.remarks = clone.map(PgClone::progress).orElse("");
         var done = job.filter(BackgroundJob::isDone);
         if (done.isEmpty()) {
             return CopyDriver.IDLE_MILLIS;
@@ -102,45 +108,52 @@ final class PgRebuild implements PgStage {
         rewinds &= !began;
     }
 
-    private boolean rebuild() throws IOException, InterruptedException {
-        var facts = access.ask("current_setting('server_version_num')::int / 10000 || ' '"
-                + " || (select count(*) from pg_tablespace where oid >= 16384) || ' '"
-                + (rewinds ? " || 0" : " || (select sum(pg_database_size(oid)) from pg_database)"), PgPrimary.UNBOUNDED)
-                .split(" ", -1);
+    private boolean rebuild(PostgresSettings settings) throws IOException, InterruptedException {
+        var source = PgSource.of(access, !rewinds, PgPrimary.UNBOUNDED);
         var layout = driver.layout;
-        if (Integer.parseInt(facts[0]) != layout.version()) {
-            throw new IOException("the primary runs PostgreSQL " + facts[0] + ", and " + layout.bin() + " has version "
-                    + layout.version());
+        if (source.version() != layout.version()) {
+            throw new IOException("the primary runs PostgreSQL " + source.version() + ", and " + layout.bin()
+                    + " has version " + layout.version());
         }
         if (PgData.runningServer(layout.data()).isPresent()) {
             throw new IOException("PostgreSQL is running in " + layout.data() + " outside FCI; stop it");
         }
-        if (!facts[1].equals("0") && !rewinds) {
-            throw new IOException("the primary has tablespaces, which FCI cannot clone");
+        if (rewinds && !source.matches(layout.data())) {
+            rewinds = false;
+            throw new IOException("its tablespaces are not where the primary's are, so it cannot be rewound");
         }
-        PgData.requireNoMount(layout.data());
-        boolean readable = isAllReadable(facts[1].equals("0"));
+        var replacement = PgReplacement.prepare(layout, driver.data(), source);
+        boolean readable = isAllReadable();
         if (rewinds) {
             requireConnection();
         }
-        driver.data().clearWork();
+        replacement.clearWork();
+        var hostFiles = new PgHostFiles(layout);
         hostFiles.save();
         driver.archive().beforeRebuild();
         if (rewinds) {
-            rewind(layout, facts[1].equals("0"));
+            rewind(source, replacement, hostFiles);
         } else {
-            clone(layout, Long.parseLong(facts[2]), readable);
+            var next = new PgClone(driver, access, source, replacement);
+            boolean erases = next.requireRoom(readable);
+            began = true;
+            if (erases) {
+                replacement.erase();
+            }
+            clone = Optional.of(next);
+            next.run(settings.cloneRateBytes());
         }
-        ArchiveLedger.endTerm(driver.data().work());
-        hostFiles.restoreInto(driver.data().work());
-        driver.data().install();
+        new SlotTransfer(access, replacement.work, () -> needed).fetch(settings.slots());
+        ArchiveLedger.endTerm(replacement.work);
+        hostFiles.restoreInto(replacement.work);
+        replacement.install();
         hostFiles.forget();
         return true;
     }
 
     /// An unreadable file outside the server's own directories may be behind a link, which only a clone skips.
     /// That is then tried, beside the old data.
-    private boolean isAllReadable(boolean cloneable) throws IOException, InterruptedException {
+    private boolean isAllReadable() throws IOException, InterruptedException {
         try {
             access.run(READ_FILES.formatted(ALL_DIRECTORIES), PgPrimary.UNBOUNDED);
             return true;
@@ -148,31 +161,28 @@ final class PgRebuild implements PgStage {
             access.run(READ_FILES.formatted(OWN_DIRECTORIES), PgPrimary.UNBOUNDED);
             if (rewinds) {
                 // The first failure may have been that of the connection, or the file may just have been removed.
-                rewinds = !cloneable || ++unreadableAttempts < MAX_UNREADABLE_ATTEMPTS;
+                rewinds = ++unreadableAttempts < MAX_UNREADABLE_ATTEMPTS;
                 throw e;
             }
             return false;
         }
     }
 
-    /// @param cloneable whether a clone could follow a rewind that fails
-    private void rewind(PgLayout layout, boolean cloneable) throws IOException, InterruptedException {
+    private void rewind(PgSource source, PgReplacement replacement, PgHostFiles hostFiles)
+            throws IOException, InterruptedException {
+        var layout = driver.layout;
         // pg_rewind takes the primary's timeline from its last checkpoint.
         access.run("checkpoint", PgPrimary.UNBOUNDED);
         boolean needsCheckpoint = diverged && PgRewindTarget.needsCheckpoint(layout);
-        // Without that checkpoint, a dry run could never pass.
-        if (!cloneable && !needsCheckpoint) {
-            layout.run(PgPrimary.UNBOUNDED, "pg_rewind", "--dry-run", "--no-ensure-shutdown", "--target-pgdata",
-                    layout.data().toString(), "--source-server", access.forTools());
-        }
         began = true;
-        driver.data().moveToWork();
+        replacement.moveToWork();
         if (needsCheckpoint) {
-            PgRewindTarget.writeCheckpoint(layout, driver.data().work());
+            PgRewindTarget.writeCheckpoint(layout, replacement.work, driver.settings.current());
         }
-        hostFiles.removeFrom(driver.data().work());
+        replacement.stageVolumes(source);
+        hostFiles.removeFrom(replacement.work);
         layout.run(PgPrimary.UNBOUNDED, "pg_rewind", "--no-ensure-shutdown", "--target-pgdata",
-                driver.data().work().toString(), "--source-server", access.forTools());
+                replacement.work.toString(), "--source-server", access.forTools());
     }
 
     /// A rewind needs an ordinary connection. It can wait for one, unless commits hold them all and wait for this copy.
@@ -183,31 +193,6 @@ final class PgRebuild implements PgStage {
             rewinds = !access.ask(PgPrimary.COMMITS_WAIT, PgLayout.TOOL_TIMEOUT).equals("true");
             throw e;
         }
-    }
-
-    /// The stale copy stays until the clone is complete, if there is room for both.
-    private void clone(PgLayout layout, long bytes, boolean readable) throws IOException, InterruptedException {
-        // A clone needs two, and this question has one of them.
-        if (!access.ask("(select count(*) from pg_stat_replication) < current_setting('max_wal_senders')::int",
-                PgLayout.TOOL_TIMEOUT).equals("true")) {
-            throw new IOException("a clone needs two of the primary's max_wal_senders, and only one is free");
-        }
-        boolean mayErase = readable && driver.data().mayErase();
-        long erasable = mayErase ? PgData.size(layout.data()) : 0;
-        driver.archive().makeRoom(bytes - erasable - layout.freeBytes());
-        long free = layout.freeBytes() + erasable;
-        if (free < bytes) {
-            throw new IOException("a clone needs " + (bytes >> 20) + " MB, and " + layout.data().getParent() + " has "
-                    + (free >> 20) + " MB free");
-        }
-        began = true;
-        if (mayErase && layout.freeBytes() < 2 * bytes) {
-            driver.data().moveToWork();
-            driver.data().clearWork();
-        }
-        layout.run(PgPrimary.UNBOUNDED, "pg_basebackup", "--pgdata", driver.data().work().toString(), "--dbname",
-                access.forTools(), "--slot", access.slot(),
-                "--wal-method=stream", "--checkpoint=fast", "--no-manifest", "--no-password");
     }
 
     @Override
@@ -235,6 +220,9 @@ final class PgRebuild implements PgStage {
             if (!goal.task().equals(primary)) {
                 return driver.shutDown(0, now, driver::open);
             }
+            if (!server.process.isAlive() && driver.restartWithEarlierSettings(goal)) {
+                return driver.enter(new FirstStart(id));
+            }
             if (!server.process.isAlive() || progress.stalledMillis(driver, now) >= STALL_MILLIS) {
                 failed("the rebuilt copy " + (server.process.isAlive() ? "makes no progress" : "does not start")
                         + "; see its log", now);
@@ -245,6 +233,9 @@ final class PgRebuild implements PgStage {
                     return progress.pause(now);
                 }
             } catch (IOException e) {
+                if (PgSession.isMisconfigured(e) && driver.restartWithEarlierSettings(goal)) {
+                    return driver.enter(new FirstStart(id));
+                }
                 // It accepts no connection until it is consistent, or during a transaction with many savepoints.
                 return progress.pause(now) > CopyDriver.IDLE_MILLIS && hasReplayedTheMark(now)
                         ? identified(new PgClosedStandby(driver, Optional.of(primary)))

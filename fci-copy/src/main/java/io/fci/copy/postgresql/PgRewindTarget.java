@@ -1,5 +1,6 @@
 package io.fci.copy.postgresql;
 
+import io.fci.core.state.PostgresSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,13 +23,16 @@ final class PgRewindTarget {
     /// rewind would not notice new records before the fork.
     ///
     /// @param work where the data directory is during the rewind
-    static void writeCheckpoint(PgLayout layout, Path work) throws IOException, InterruptedException {
+    static void writeCheckpoint(PgLayout layout, Path work, PostgresSettings settings)
+            throws IOException, InterruptedException {
         var config = layout.config().startsWith(layout.data())
                 ? work.resolve(layout.data().relativize(layout.config()))
                 : layout.config();
+        // The rewind removes this file.
+        var merged = Files.writeString(work.resolve("fci.conf"), PgConfig.overlay(config, settings));
         Files.deleteIfExists(work.resolve("standby.signal"));
         // The rewind reads the WAL from the last common checkpoint on, so this one must remove none.
-        layout.run(PgPrimary.UNBOUNDED, "postgres", "--single", "-D", work.toString(), "--config-file=" + config,
+        layout.run(PgPrimary.UNBOUNDED, "postgres", "--single", "-D", work.toString(), "--config-file=" + merged,
                 "--data_directory=" + work, "--wal_keep_size=" + Integer.MAX_VALUE, "--wal_log_hints=on",
                 "--full_page_writes=on", "--archive_mode=off", "postgres");
     }

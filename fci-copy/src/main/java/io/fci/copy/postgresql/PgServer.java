@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// One run of the server. It always begins as a standby that cannot commit, whatever the copy was before.
+/// One run of the server. It always begins in recovery and unable to commit, whatever the copy was before.
 final class PgServer {
     static final String USER = System.getProperty("user.name");
     static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -31,30 +31,40 @@ final class PgServer {
     private long configuredAt;
     private boolean overridden;
 
-    PgServer(PgLayout layout, CopyGoal goal, PgConfig.Managed managed, Runnable wake)
+    PgServer(PgLayout layout, CopyGoal goal, PgConfig config, PgConfig.Managed managed, Runnable wake)
             throws IOException, InterruptedException, CopyFailure {
         this.layout = layout;
-        this.config = new PgConfig(layout);
+        var timelines = new PgTimelines(layout.wal());
+        prepareFiles(timelines);
+        SlotFile.prepareStart(layout, goal);
+        this.config = config;
         this.port = Integer.parseInt(layout.setting("port"));
         config.removeOverrides();
         config.setPeers(goal.peers());
         config.writeRules();
         config.write(managed);
-        prepareFiles();
+        config.followSlots(goal);
+        Files.deleteIfExists(layout.home().resolve(".s.PGSQL." + port + ".lock"));
+        if (config.fixed.promotes() && goal.task() instanceof CopyGoal.Lead lead) {
+            timelines.skipTo(lead.term());
+            // A standby without hot_standby refuses to start if it has a logical slot.
+            PgData.move(layout.data().resolve("standby.signal"), layout.data().resolve("recovery.signal"));
+        }
         process = new ServerProcess("PostgreSQL", layout.command("postgres", config.arguments()), layout.environment(),
                 wake);
     }
 
-    private void prepareFiles() throws IOException, CopyFailure {
+    private void prepareFiles(PgTimelines timelines) throws IOException, CopyFailure {
         var data = layout.data();
         if (PgData.runningServer(data).isPresent()) {
             throw new CopyFailure("PostgreSQL is running in " + data + " outside FCI; stop it");
         }
         Files.deleteIfExists(data.resolve("postmaster.pid"));
-        Files.deleteIfExists(layout.home().resolve(".s.PGSQL." + port + ".lock"));
+
         Files.deleteIfExists(data.resolve("promote"));
         markAsStandby();
-        new PgTimelines(layout.wal()).prepareStart();
+        Files.deleteIfExists(data.resolve("recovery.signal"));
+        timelines.prepareStart();
         removeSlots(data);
     }
 
@@ -156,10 +166,11 @@ final class PgServer {
         return was;
     }
 
-    /// A query can hold up the replay for as long as `max_standby_streaming_delay`.
+    /// A query can hold up the replay for as long as `max_standby_streaming_delay`. A promotion waits for the
+/// worker that synchronises slots, which may be waiting for a lost primary.
     void endClientSessions() throws IOException, InterruptedException {
         session().query("select pg_terminate_backend(pid) from pg_stat_get_activity(null)"
-                + " where backend_type = 'client backend' and application_name <> 'fci'");
+                + " where backend_type in ('client backend', 'slotsync worker') and application_name <> 'fci'");
     }
 
     /// The timeline that it replays, and the end of the WAL that it has there.
@@ -199,6 +210,11 @@ final class PgServer {
         }
     }
 
+    /// A shutdown waits for the clients of slots, which the removal of the address has just cut off.
+    void abandonSlotClients() {
+        processes("walsender (?!" + PgPrimaryAccess.ROLE + " )").forEach(ProcessHandle::destroy);
+    }
+
     /// Begins a fast shutdown.
     void shutDown() throws IOException, InterruptedException {
         signal("INT");
@@ -207,7 +223,7 @@ final class PgServer {
 
     void kill() throws IOException, InterruptedException {
         ServerProcess.kill(process.handle());
-        config.discard();
+        config.files.discard();
         closeSession();
     }
 }

@@ -59,11 +59,18 @@ final class PgSession implements AutoCloseable {
                     .put(parameters).array());
             results();
             // Not an option, so that `reset_val` still shows the user's value.
-            query("set default_transaction_read_only = off");
+            query("set default_transaction_read_only = off; select set_config('transaction_timeout', '0', false)"
+                    + " where current_setting('transaction_timeout', true) is not null");
         } catch (IOException e) {
             connection.close();
             throw e;
         }
+    }
+
+    /// Whether a server that has started fails every session, as with a missing library.
+    static boolean isMisconfigured(IOException e) {
+        return e instanceof Rejected rejected && !rejected.isStartingUp() && !rejected.isAuthentication()
+                && !rejected.code.equals(TOO_MANY_CONNECTIONS);
     }
 
     /// The rows of all statements. A null is an empty text.

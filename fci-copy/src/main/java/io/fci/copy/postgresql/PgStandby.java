@@ -9,6 +9,7 @@ import io.fci.core.state.CopyReport;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// A standby: sealed, or following a primary. It connects only to a primary whose history contains its own, because it
 /// would otherwise acknowledge positions that it has reached on another timeline.
@@ -19,13 +20,16 @@ final class PgStandby implements PgStage {
             + ", (select max(pid) from pg_stat_get_activity(null) where backend_type = 'walreceiver'), "
             + PgStartup.REPLAY_IS_IDLE + ", coalesce(pg_last_wal_replay_lsn() - '0/0', 0),"
             + " coalesce(pg_last_wal_receive_lsn() - '0/0', 0), pg_get_wal_replay_pause_state() = 'paused',"
-            + " pg_is_in_recovery()";
+            + " pg_is_in_recovery(),"
+            + " (select latest_end_lsn - '0/0' from pg_stat_get_wal_receiver() where status = 'streaming')";
     /// After this a query is taken to hold up the replay.
     private static final long BLOCKED_MILLIS = 200;
     private static final long DIAGNOSIS_MILLIS = 2_000;
     private static final long RESTART_MILLIS = 60_000;
     private static final long STUCK_MILLIS = 30_000;
     private static final long HUNG_RECEIVER_MILLIS = 10_000;
+    /// A working primary commits every two seconds.
+    private static final long SILENT_MILLIS = 5_000;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final PgDriver driver;
@@ -69,7 +73,9 @@ final class PgStandby implements PgStage {
         }
         var lead = seen.lead(goal);
         if (lead.isPresent()) {
-            return driver.enter(new PgPromotion(driver, lead.get(), true));
+            return driver.enter(goal.postgres().lowersLimits() && driver.server().config.fixed.hasRaisedLimits()
+                    ? new PgLowering(driver, lead.get(), now)
+                    : new PgPromotion(driver, lead.get(), PgPromotion.Trigger.SESSION));
         }
         var wanted = goal.task() instanceof CopyGoal.Follow primary
                 ? Optional.of(primary)
@@ -87,10 +93,10 @@ final class PgStandby implements PgStage {
         seen.catchingUp = wanted.isPresent() && (upstream.isEmpty() || row.receiver().isEmpty() || !problem.isEmpty());
         // A paused replay neither changes its upstream nor releases the commits that wait for it.
         boolean blocks = goal.needed() && (!upstream.equals(wanted) || wanted.isEmpty() || row.receiver().isEmpty()
-                || driver.server().config.waitsForReplay());
+                || driver.server().config.fixed.waitsForReplay());
         if (row.paused() && (blocks || now - pauseCheckedAt >= DIAGNOSIS_MILLIS)) {
             pauseCheckedAt = now;
-            if (driver.server().config.needsRestart()) {
+            if (driver.server().config.fixed.needsRestart()) {
                 return driver.shutDown(RESTART_MILLIS, now, driver::open);
             }
             if (blocks) {
@@ -117,6 +123,9 @@ final class PgStandby implements PgStage {
         seen.enter(CopyReport.Phase.STANDBY);
         seen.position = new CopyPosition(seen.position.term(), row.end());
         seen.backlogBytes = row.end() - row.replayed();
+        if (!columns.get(9).isEmpty() && upstream.isPresent() && !row.paused() && now - streamedAt < SILENT_MILLIS) {
+            seen.replayLag = OptionalLong.of(Math.max(row.end(), Long.parseLong(columns.get(9))) - row.replayed());
+        }
         seen.note = row.paused() ? "its replay is paused" : problem;
         return driver.server().isConfigured(columns, now);
     }
@@ -166,7 +175,7 @@ final class PgStandby implements PgStage {
         var history = parent
                 ? Optional.of(List.of(primary.fork()))
                 : ask(primary,
-                        "encode(pg_read_binary_file('pg_wal/" + PgTimelines.fileName(primary.term()) + "'), 'escape')",
+                        driver.access(primary).historyColumn(),
                         now).map(PgTimelines::ancestors);
         if (history.isEmpty()) {
             return CopyDriver.BUSY_MILLIS;

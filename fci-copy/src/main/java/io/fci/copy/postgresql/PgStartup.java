@@ -23,6 +23,9 @@ final class PgStartup implements PgStage {
     @Override
     public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
         var server = driver.server();
+        if (!server.process.isAlive() && driver.restartWithEarlierSettings(goal)) {
+            return driver.enter(new PgStartup(driver));
+        }
         server.process.requireAlive();
         if (goal.task() instanceof CopyGoal.Follow && driver.seen.dataId.equals(goal.discard())) {
             return driver.shutDown(0, now, driver::open);
@@ -36,6 +39,9 @@ final class PgStartup implements PgStage {
             return CopyDriver.BUSY_MILLIS;
         } catch (IOException e) {
             server.closeSession();
+            if (PgSession.isMisconfigured(e) && driver.restartWithEarlierSettings(goal)) {
+                return driver.enter(new PgStartup(driver));
+            }
             if (e instanceof PgSession.Rejected rejected && !rejected.isStartingUp()
                     && !rejected.isAuthentication()) {
                 throw e;

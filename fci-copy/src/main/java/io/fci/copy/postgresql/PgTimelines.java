@@ -84,13 +84,17 @@ record PgTimelines(Path wal) {
 
     /// A server recovers towards its newest history file. That must not be an empty one from a promotion that failed,
     /// or one of a timeline that it has only heard of.
-    void prepareStart() throws IOException {
+    long target() throws IOException {
         var histories = numbers(HISTORY);
         long used = numbers(SEGMENT).reversed().stream().filter(histories::contains).findFirst().orElseThrow();
         var real = new TreeSet<>(
                 histories.stream().filter(number -> number == 1 || file(number).toFile().length() > 0).toList());
-        long target = Objects.requireNonNullElse(real.ceiling(used), real.last());
-        for (long number : histories.tailSet(target, false).reversed()) {
+        return Objects.requireNonNullElse(real.ceiling(used), real.last());
+    }
+
+    void prepareStart() throws IOException {
+        long target = target();
+        for (long number : numbers(HISTORY).tailSet(target, false).reversed()) {
             Files.delete(file(number));
         }
         skipTo(target);

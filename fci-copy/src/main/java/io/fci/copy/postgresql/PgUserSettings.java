@@ -48,6 +48,13 @@ final class PgUserSettings {
                 .toList();
     }
 
+    /// The same for the values of `ALTER SYSTEM`, which are in force.
+    List<String> altered(Map<String, String> wanted) {
+        return valid.orElse(List.of()).stream().filter(row -> row.get(2).equals("t")
+                && wanted.containsKey(row.getFirst()) && !normal(wanted.get(row.getFirst())).equals(normal(row.get(1))))
+                .map(List::getFirst).toList();
+    }
+
     boolean isOn(String name) {
         return normal(values().getOrDefault(name, "")).equals("on");
     }

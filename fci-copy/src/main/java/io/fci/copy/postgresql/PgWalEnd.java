@@ -7,10 +7,10 @@ import io.fci.core.state.FormerData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Finds the end of a copy's WAL without its server.
 final class PgWalEnd {
@@ -31,11 +31,16 @@ final class PgWalEnd {
                 written.add(segment);
             }
         }
+        var checkpoint = layout.control().getOrDefault("Latest checkpoint location", "0/0");
         for (var first : written) {
+            // Decoding a whole segment takes seconds, during which a migration has no primary.
+            boolean hasCheckpoint = PgTimelines.offset(checkpoint) / wal.segmentBytes() == first.number();
             var last = written.stream().filter(each -> each.timeline() == first.timeline()).findFirst().orElseThrow();
             // It always fails at the end of the WAL.
-            var dump = ToolRun.of(layout.command("pg_waldump", List.of("--path", layout.wal().toString(),
-                    wal.name(first), wal.name(last))), Map.of("LC_ALL", "C"), PgLayout.TOOL_TIMEOUT);
+            var dump = ToolRun.of(layout.command("pg_waldump",
+                    Stream.concat(hasCheckpoint ? Stream.of("--start", checkpoint) : Stream.empty(),
+                            Stream.of("--path", layout.wal().toString(), wal.name(first), wal.name(last))).toList()),
+                    Map.of("LC_ALL", "C"), PgLayout.TOOL_TIMEOUT);
             var start = RECORD.matcher(dump.output()).results().mapToLong(each -> PgTimelines.offset(each.group(1)))
                     .max();
             if (start.isPresent()) {
@@ -46,9 +51,12 @@ final class PgWalEnd {
     }
 
     /// Empty unless the data directory is marked as a copy of some group. No server may be running in it.
-    static Optional<FormerData> formerData(PgLayout layout) throws IOException, InterruptedException {
+    ///
+/// @param unmarked other data counts too
+    static Optional<FormerData> formerData(PgLayout layout, boolean unmarked) throws IOException, InterruptedException {
         var data = layout.data();
-        if (!Files.exists(data.resolve(PgData.ID_FILE)) || !Files.exists(data.resolve("global/pg_control"))
+        boolean marked = Files.exists(data.resolve(PgData.ID_FILE));
+        if (!(marked || unmarked) || !Files.exists(data.resolve("global/pg_control"))
                 || PgData.isUnverified(data)) {
             return Optional.empty();
         }
@@ -58,6 +66,7 @@ final class PgWalEnd {
                 : CopyPosition.UNKNOWN;
         var forks = new PgTimelines(layout.wal()).ancestorsOf(end.term());
         return Optional.of(new FormerData(PgData.systemIdentifier(data), end,
-                forks.subList(Math.max(0, forks.size() - FormerData.MAX_FORKS), forks.size())));
+                forks.subList(Math.max(0, forks.size() - FormerData.MAX_FORKS), forks.size()),
+                unmarked && end.term() > 0 && Files.notExists(data.resolve("standby.signal"))));
     }
 }

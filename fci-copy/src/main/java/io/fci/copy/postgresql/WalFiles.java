@@ -1,5 +1,6 @@
 package io.fci.copy.postgresql;
 
+import io.fci.core.state.CopyPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -114,5 +115,11 @@ record WalFiles(Path directory, long segmentBytes) {
         }
         ranges.add(timeline, from, Long.MAX_VALUE);
         return ranges;
+    }
+
+    /// The file in which a server with this history has the whole segment.
+    Segment segment(long number, List<CopyPosition> forks, long timeline) {
+        return new Segment(forks.stream().filter(fork -> number < fork.offset() / segmentBytes).map(CopyPosition::term)
+                .findFirst().orElse(timeline), number);
     }
 }

@@ -109,7 +109,7 @@ public final class VerbDriver implements CopyDriver {
         try {
             var report = verbs.status();
             answered = true;
-            seen.volume = verbs.directory();
+            seen.volumes = verbs.directory().stream().toList();
             seen.persistence = report.facts().persistence();
             seen.remarks = report.facts().remarks();
             seen.former = report.facts().former();

@@ -54,7 +54,7 @@ public final class CopyWire {
         channel.write(ByteBuffer.wrap((line + "\n").getBytes(UTF_8)));
     }
 
-    private static <T> T decode(String line, Function<WireFields, T> reader) throws IOException {
+    static <T> T decode(String line, Function<WireFields, T> reader) throws IOException {
         try {
             return reader.apply(WireFields.parse(line));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -67,6 +67,7 @@ public final class CopyWire {
                 .put("adopt", goal.adopt())
                 .put("retired", goal.retiredRun()).put("discard", goal.discard())
                 .putIfSet("protects_unlogged", goal.protectsUnlogged()).putIfSet("needed", goal.needed());
+        PostgresWire.write(goal.postgres(), out);
         return (switch (goal.task()) {
             case CopyGoal.Seal() -> out.put("task", "seal");
             case CopyGoal.Follow task -> out.put("task", "follow").put("host", task.host()).put("port", task.port())
@@ -82,7 +83,7 @@ public final class CopyWire {
     public static CopyGoal goal(String line) throws IOException {
         return decode(line, in -> new CopyGoal(task(in), new Replication.Secret(in.text("secret")), in.all("peer"),
                 in.flag("adopt"), in.text("retired"), in.text("discard"), in.flag("protects_unlogged"),
-                in.flag("needed")));
+                in.flag("needed"), PostgresWire.read(in)));
     }
 
     private static CopyGoal.Task task(WireFields in) {
@@ -110,6 +111,7 @@ public final class CopyWire {
             out.put("volume", details.volume().name());
         }
         encode(details.facts(), out);
+        status.replayLag().ifPresent(bytes -> out.put("replay_lag", bytes));
         details.end().ifPresent(
                 end -> out.putPosition("end", end.position()).put("persistence", end.persistence().name()));
         status.offer()
@@ -138,12 +140,14 @@ public final class CopyWire {
                                         ? CopyReport.Volume.valueOf(in.text("volume"))
                                         : CopyReport.Volume.WORKS,
                                 facts(in)),
-                        in.has("epoch") ? Optional.of(primary(in)) : Optional.empty(), in.flag("saving")));
+                        in.has("epoch") ? Optional.of(primary(in)) : Optional.empty(), in.flag("saving"),
+                        in.optionalNumber("replay_lag")));
     }
 
     private static void encode(CopyFacts facts, WireFields out) {
         facts.persistence().ifPresent(persistence -> out.put("stores", persistence.name()));
         facts.faults().forEach(fault -> out.put("fault", fault.name()));
+        out.putIfSet("generation", facts.settings().generation()).putAll("pending", facts.settings().pendingRestart());
         if (!facts.remarks().isEmpty()) {
             out.put("remarks", facts.remarks());
         }
@@ -154,17 +158,19 @@ public final class CopyWire {
         return new CopyFacts(in.all("stores").stream().findFirst().map(FinalPosition.Persistence::valueOf),
                 Stream.of(CopyFacts.Fault.values()).filter(fault -> in.all("fault").contains(fault.name()))
                         .collect(Collectors.toCollection(TreeSet::new)),
-                in.text("remarks"), former(in));
+                in.text("remarks"), former(in),
+                new CopyFacts.Settings(in.optionalNumber("generation").orElse(0), in.all("pending")));
     }
 
     private static void encode(FormerData data, WireFields out) {
-        out.put("lineage", data.lineage()).putPosition("former", data.end());
+        out.put("lineage", data.lineage()).putPosition("former", data.end()).putIfSet("was_primary", data.wasPrimary());
         data.forks().forEach(fork -> out.putPosition("former_fork", fork));
     }
 
     private static Optional<FormerData> former(WireFields in) {
         return in.has("lineage")
-                ? Optional.of(new FormerData(in.text("lineage"), in.position("former"), in.positions("former_fork")))
+                ? Optional.of(new FormerData(in.text("lineage"), in.position("former"), in.positions("former_fork"),
+                        in.flag("was_primary")))
                 : Optional.empty();
     }
 

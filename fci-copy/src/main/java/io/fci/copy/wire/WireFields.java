@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.stream.IntStream;
 
@@ -39,6 +40,10 @@ final class WireFields {
         return flag ? put(key, true) : this;
     }
 
+    WireFields putIfSet(String key, long number) {
+        return number == 0 ? this : put(key, number);
+    }
+
     WireFields putAll(String key, List<String> list) {
         list.forEach(value -> put(key, value));
         return this;
@@ -62,6 +67,10 @@ final class WireFields {
 
     long number(String key) {
         return Long.parseLong(text(key));
+    }
+
+    OptionalLong optionalNumber(String key) {
+        return has(key) ? OptionalLong.of(number(key)) : OptionalLong.empty();
     }
 
     boolean flag(String key) {

@@ -48,13 +48,14 @@ class PgFilesTest {
     }
 
     @Test
-    void dataThatIsRestoredDuringARebuildIsSetAside() throws IOException {
+    void dataThatIsRestoredDuringARebuildIsSetAside() throws IOException, InterruptedException {
         var data = data("group n1");
+        var replacement = new PgReplacement(data.volumes().layout(), data, List.of());
         for (var aside : List.of("main.before-fci", "main.before-fci.2")) {
-            database(data.work(), "database");
+            database(replacement.work, "database");
             PgData.deleteTree(parent.resolve("main"));
             Files.writeString(database(parent.resolve("main"), "database").resolve("mine"), aside);
-            data.install();
+            replacement.install();
             assertThat(parent.resolve(aside).resolve("mine")).hasContent(aside);
             assertThat(data.id()).as("before it has caught up").isEmpty();
         }
@@ -157,5 +158,16 @@ class PgFilesTest {
         timelines.prepareStart();
         assertThat(timelines.newest()).isEqualTo(3);
         assertThat(parent.resolve(PgTimelines.fileName(2))).isEmptyFile();
+    }
+
+    @Test
+    void aVolumeOfTheFstabIsMissedOnlyForPathsOnIt() throws IOException {
+        var fstab = Files.writeString(parent.resolve("fstab"),
+                "# a /x ext4\n\nb /no/my\\040wal xfs nofail 0 2\nc none swap sw\nd /cd udf ro,noauto\n");
+        var point = Path.of("/no/my wal");
+        assertThat(Mounts.configured(fstab)).containsExactly(point);
+        assertThat(new Mounts(List.of(Path.of("/no"))).lacks(point, point.resolve("15"))).isTrue();
+        assertThat(new Mounts(List.of(Path.of("/no"))).lacks(point, Path.of("/no/my wal2"))).isFalse();
+        assertThat(new Mounts(List.of(point)).lacks(point, point.resolve("15"))).isFalse();
     }
 }

@@ -10,8 +10,10 @@ import io.fci.copy.CopyCommand;
 import io.fci.copy.driver.DurableFile;
 import io.fci.copy.driver.ToolRun;
 import io.fci.copy.wire.CopyWire;
+import io.fci.copy.wire.PostgresWire;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
+import io.fci.core.replication.PostgresGoal;
 import io.fci.core.state.Replication;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -47,6 +49,8 @@ public final class TestCopy {
     private final Function<TestCopy, List<String>> arguments;
     /// Whether its goals say that the group cannot do without it.
     public boolean needed;
+    /// For its next goals and checks.
+    public PostgresGoal postgres = PostgresGoal.NONE;
     private List<String> prefix = List.of();
     private Optional<Process> process = Optional.empty();
     private Optional<FakeDaemon> daemon = Optional.empty();
@@ -95,7 +99,9 @@ public final class TestCopy {
     private List<String> command(Class<?> main) {
         return words(prefix, Installation.asUser(), "env", "--ignore-environment", "--chdir", directory,
                 "PATH=" + System.getenv("PATH"), "LC_ALL=C.UTF-8", "FCI_NODE=" + name, "REDISCLI_AUTH=" + PASSWORD,
-                CopyWire.SOCKET_VARIABLE + "=" + directory.resolve("daemon"), "LD_PRELOAD=" + installation.library,
+                CopyWire.SOCKET_VARIABLE + "=" + directory.resolve("daemon"),
+                PostgresWire.GOAL_VARIABLE + "=" + PostgresWire.encode(postgres),
+                "LD_PRELOAD=" + installation.library,
                 "TEST_ADDRESS=" + address, "TEST_PORT=" + port, "TEST_MONITOR=" + directory.resolve("monitor"),
                 installation.java(main));
     }
@@ -194,7 +200,8 @@ public final class TestCopy {
     }
 
     private void send(CopyGoal.Task task, boolean adopt, String retiredRun, String discard) throws IOException {
-        daemon.orElseThrow().send(new CopyGoal(task, SECRET, PEERS, adopt, retiredRun, discard, true, needed));
+        daemon.orElseThrow()
+                .send(new CopyGoal(task, SECRET, PEERS, adopt, retiredRun, discard, true, needed, postgres));
     }
 
     /// Returns when it offers its position, or has found that it has no data.

@@ -13,6 +13,7 @@ import io.fci.core.state.State;
 import io.fci.core.state.StopReason;
 import io.fci.core.state.SuspensionTerms;
 import io.fci.core.status.CopyFaults;
+import io.fci.core.status.CopySettings;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.Overlooked;
@@ -68,7 +69,9 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                         .findFirst(),
                 current.map(each -> CopyFaults.of(each).stream().map(Wording::of).collect(Collectors.joining("; "))),
                 report.map(each -> each.details().note()), report.map(each -> each.details().facts().remarks()),
-                ignoredFields(group).filter(_ -> owns),
+                CopySettings.of(state, group, node).filter(CopySettings.PENDING::equals).map(_ -> "it has not loaded the group's settings yet"),
+Optional.of(CopySettings.pendingRestart(state, group, node)).filter(names -> !names.isEmpty()).map(names -> "restart pending for " + String.join(", ", names)),
+ignoredFields(group).filter(_ -> owns),
                 copy.reason().filter(why -> !why.is(MessageCode.COPY_ASYNCHRONOUS)).map(why -> "dropped because "
                         + Wording.of(why)),
                 Optional.of("was the last primary").filter(_ -> group.spec().role().isPresent() && group.owner()
@@ -77,7 +80,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                         .filter(_ -> copy.isKept() && !CopyStates.isIn(state, group, node, CopyReport.Phase.EMPTY)),
                 Optional.of("its configuration files differ from the primary's")
                         .filter(_ -> differs(state, group, report)),
-                Optional.of("runs the previous definition").filter(_ -> RollingUpdate.isOutdated(group, child)),
+                Optional.of(group.replication().restart().isPresent() ? "awaits its restart" : "runs the previous definition").filter(_ -> RollingUpdate.isOutdated(group, child)),
                 killAtExpiry(state, group, child).map(when -> when + ", which loses what it has not written to disk"));
         return new CopyView(node, group.spec().everyNode() ? Role.NONE : owns ? Role.PRIMARY : Role.STANDBY, condition,
                 copy.isInSync() && !CopyStates.policy(group).asynchronous() && !hasOtherData(copy),

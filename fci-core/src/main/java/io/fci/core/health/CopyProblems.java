@@ -56,6 +56,17 @@ final class CopyProblems {
                         "drop it on " + node + " with pg_drop_replication_slot, unless a client uses it there");
                 case NOT_CLONEABLE -> add.accept(ProblemCode.PRIMARY_NOT_CLONEABLE,
                         "remove the cause that 'fci status " + group.name() + "' shows");
+                case SETTINGS_REJECTED ->
+                    add.accept(ProblemCode.SETTINGS_NOT_APPLIED, "correct the value with 'fci set'; " + logs);
+                case SETTINGS_OVERRIDDEN -> add.accept(ProblemCode.SETTINGS_NOT_APPLIED,
+                        "run ALTER SYSTEM RESET for it on " + node + ", and reload");
+                case SLOT_LOST -> add.accept(ProblemCode.SLOT_LOST,
+                        "create the slot again and resynchronise its client, or remove it from the group");
+                case SLOT_NOT_READY -> add.accept(ProblemCode.SLOT_NOT_READY,
+                        "let the slot's client catch up, or run 'fci rebuild " + group.name() + " " + node + "'");
+                case CERTIFICATE_REJECTED -> {
+                    // It is reported as an incomplete copy.
+                }
                 case ADMITS_NO_CLIENTS -> {
                     // It ends by itself, and the copy can take over meanwhile.
                 }

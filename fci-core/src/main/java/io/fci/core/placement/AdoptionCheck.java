@@ -21,7 +21,8 @@ public final class AdoptionCheck {
     private AdoptionCheck() {}
 
     private static boolean applies(Group group) {
-        return group.replication().adoption().filter(adoption -> !adoption.acceptDataLoss()).isPresent();
+        return !group.replication().isAdopted()
+                && group.replication().adoption().filter(adoption -> !adoption.acceptDataLoss()).isPresent();
     }
 
     /// Whether the copy on `data_from` may take its data now.
@@ -30,8 +31,14 @@ public final class AdoptionCheck {
     }
 
     /// The hosts whose data the source does not provably contain.
-    public static List<NodeName> better(Optional<FormerData> source, SortedMap<NodeName, FormerData> others) {
+    ///
+/// @param reuse every database is then reported. An unrelated one is no sign of a wrong source that has a standby
+    public static List<NodeName> better(Optional<FormerData> source, SortedMap<NodeName, FormerData> others,
+            boolean reuse) {
+        var confirmed = source.filter(data -> reuse && others.values().stream().anyMatch(data::contains));
         return others.entrySet().stream()
+                .filter(other -> other.getValue().lineage().isEmpty()
+                        || confirmed.map(data -> data.lineage().equals(other.getValue().lineage())).orElse(true))
                 .filter(other -> source.filter(data -> data.contains(other.getValue())).isEmpty())
                 .map(Map.Entry::getKey).toList();
     }
@@ -60,7 +67,8 @@ public final class AdoptionCheck {
                 last.get().details().facts().former().ifPresent(data -> others.put(node, data));
             }
         }
-        return finding(Finding.Rule.NO_COMPLETE_COPY, MessageCode.SOURCE_MAY_BE_STALE, better(source, others))
+        return finding(Finding.Rule.NO_COMPLETE_COPY, MessageCode.SOURCE_MAY_BE_STALE,
+                better(source, others, group.replication().adoption().orElseThrow().reuseStandbys()))
                 .or(() -> finding(Finding.Rule.NO_COMPLETE_COPY, MessageCode.SOURCE_UNCOMPARED, silent)
                         .filter(_ -> source.isPresent()))
                 .or(() -> finding(Finding.Rule.COPY_STARTING, MessageCode.SOURCE_AWAITS_HOSTS, starting));

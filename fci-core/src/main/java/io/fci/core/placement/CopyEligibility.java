@@ -2,6 +2,7 @@ package io.fci.core.placement;
 
 import io.fci.core.placement.Finding.Rule;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.Message;
@@ -29,12 +30,14 @@ public final class CopyEligibility {
         boolean owns = group.owner().filter(owner -> owner.node().equals(node.name())).isPresent();
         boolean lags = CopyStates.keepsLastWrites(state, group) && CopyStates.isCatchingUp(state, group, node.name());
         if (!owns && (lags || CopyStates.isImpaired(state, group, node.name())) && hasWorkingPrimary(state, group)) {
-            var impaired = CopyStates.isStalled(state, group, node.name())
-                    ? MessageCode.HAS_STALLED_COPY
-                    : MessageCode.HAS_FULL_COPY;
+            var impaired = impairment(state, group, node.name());
             // Such a copy is better than none once the primary has failed, but no planned change may choose it.
             return Optional.of(new Finding(Rule.COPY_STARTING,
                     (lags ? MessageCode.HAS_LAGGING_COPY : impaired).of(), ""));
+        }
+        if (!owns && CopyStates.hasFault(state, group, node.name(), CopyFacts.Fault.SLOT_NOT_READY)
+                && isOptionalChange(state, group)) {
+            return Optional.of(new Finding(Rule.COPY_STARTING, MessageCode.HAS_UNREADY_SLOT.of(), ""));
         }
         var handover = CopyStates.undemoted(state, group).filter(_ -> group.desired() == Group.Desired.ONLINE)
                 .map(former -> new Finding(Rule.COPY_STARTING, MessageCode.AWAITS_DEMOTION.of(former), ""))
@@ -54,6 +57,23 @@ public final class CopyEligibility {
                 ? new Finding(Rule.NO_COMPLETE_COPY, MessageCode.HAS_FAILED_COPY.of(failure.get()), "")
                 : new Finding(Rule.COPY_STARTING, MessageCode.HAS_STARTING_COPY
                         .of(failure.map(why -> MessageCode.REMARK.of(why)).orElse(Message.none())), ""));
+    }
+
+    private static MessageCode impairment(State state, Group group, NodeName node) {
+        if (CopyStates.hasFault(state, group, node, CopyFacts.Fault.CERTIFICATE_REJECTED)) {
+            return MessageCode.HAS_REJECTED_CERTIFICATE;
+        }
+        return CopyStates.isStalled(state, group, node) ? MessageCode.HAS_STALLED_COPY : MessageCode.HAS_FULL_COPY;
+    }
+
+    /// Whether the primary could just as well stay. A slot must not hold up any other change.
+    private static boolean isOptionalChange(State state, Group group) {
+        if (!hasWorkingPrimary(state, group) || GroupStates.of(group) != GroupState.ONLINE) {
+            return false;
+        }
+        var owner = state.nodes().get(group.owner().orElseThrow().node());
+        return owner.reports() && !Shutdown.isMarked(state, owner) && !CopyStates.isImpaired(state, group, owner.name())
+                && Verdicts.of(state, owner, group.name(), group.spec()).isEligibleExcept(Rule.PAUSED);
     }
 
     private static boolean hasWorkingPrimary(State state, Group group) {

@@ -1,5 +1,6 @@
 package io.fci.core.placement;
 
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
@@ -47,7 +48,8 @@ public final class PrimaryChoice {
         // Only an asynchronous group loses writes by choosing a copy that is behind.
         return candidates(state, group).stream().min(CopyStates.policy(group).asynchronous()
                 ? order.thenComparing(furthest).thenComparing(working)
-                : working.thenComparing(order).thenComparing(furthest));
+                : working.thenComparing(order).thenComparing(furthest).thenComparing(
+                        node -> CopyStates.hasFault(state, group, node, CopyFacts.Fault.SLOT_NOT_READY)));
     }
 
     /// Those of `nodes` that can be the [#winner]: an impaired synchronous copy loses to any other, whatever its data.

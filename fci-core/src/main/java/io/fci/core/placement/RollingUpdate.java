@@ -1,12 +1,14 @@
 package io.fci.core.placement;
 
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
+import io.fci.core.state.Replication;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
@@ -32,7 +34,13 @@ public final class RollingUpdate {
     public record Step(long due, Group child, Optional<Group> move) {}
 
     public static GroupSpec wanted(Group parent, Group child) {
-        return ChildGroups.spec(parent.spec(), ChildGroups.nodeOf(child));
+        var node = ChildGroups.nodeOf(child);
+        var replication = parent.replication();
+        var restart = replication.restart()
+                .filter(round -> round == Replication.Restart.ALL_COPIES
+                        || parent.owner().filter(owner -> !owner.node().equals(node)).isPresent())
+                .map(round -> replication.rollout().orElse(0) + "-" + round);
+        return ChildGroups.spec(parent.spec(), node, restart.or(() -> ChildGroups.lastRestart(child)));
     }
 
     public static boolean isOutdated(Group parent, Group child) {
@@ -122,10 +130,19 @@ public final class RollingUpdate {
         boolean restarting = parent.owner().filter(owner -> !owner.node().equals(ChildGroups.nodeOf(child))).isPresent()
                 && !CopyStates.isIn(state, parent, ChildGroups.nodeOf(child), CopyReport.Phase.STANDBY);
         return GroupStates.of(state, child) != GroupState.ONLINE || catchingUp || restarting
+                || haltingFault(state, parent, ChildGroups.nodeOf(child)).isPresent()
                 || CopyStates.isCatchingUp(state, parent, ChildGroups.nodeOf(child))
                         ? NEVER
                         : child.resources().values().stream().mapToLong(ResourceState::since).max().orElse(0)
                                 + STABLE_MILLIS;
+    }
+
+    /// A fault of a running copy which shows that the next one should not follow it.
+    public static Optional<CopyFacts.Fault> haltingFault(State state, Group parent, NodeName node) {
+        return Stream
+                .concat(Stream.of(CopyFacts.Fault.CERTIFICATE_REJECTED),
+                        parent.replication().restart().map(_ -> CopyFacts.Fault.SETTINGS_REJECTED).stream())
+                .filter(fault -> CopyStates.hasFault(state, parent, node, fault)).findFirst();
     }
 
     private static Optional<Step> step(State state, Group parent, Group child, long due) {

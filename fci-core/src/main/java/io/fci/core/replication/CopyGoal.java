@@ -14,7 +14,7 @@ import java.util.List;
 /// @param needed commits or a promotion cannot do without this standby, or this asynchronous primary has to hand its
 ///        last writes over before its node leaves
 public record CopyGoal(Task task, Replication.Secret secret, List<String> peers, boolean adopt, String retiredRun,
-        String discard, boolean protectsUnlogged, boolean needed) {
+        String discard, boolean protectsUnlogged, boolean needed, PostgresGoal postgres) {
     public CopyGoal {
         peers = List.copyOf(peers);
     }

@@ -35,7 +35,7 @@ public final class CopyGoals {
                         && AdoptionCheck.passes(state, group),
                 owns ? "" : replication.term().run(), replication.copy(self).discard().orElse(""),
                 replication.adoption().filter(adoption -> !adoption.discardUnlogged()).isPresent(),
-                !owns && isNeeded(state, group, self));
+                !owns && isNeeded(state, group, self), PostgresGoal.of(state, group, self, owns));
     }
 
     private static boolean isNeeded(State state, Group group, NodeName self) {

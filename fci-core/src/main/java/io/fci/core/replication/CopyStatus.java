@@ -4,6 +4,7 @@ import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Sorted;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 
 /// What a copy says about itself, several times a second.
@@ -15,12 +16,13 @@ import java.util.SortedMap;
 /// @param details with the exact backlog
 /// @param primary present once the promotion is complete
 /// @param saving the server is stopping, and its save makes progress; or it waits for a standby to get its last writes
+/// @param replayLag in bytes; present while a PostgreSQL standby streams and replays
 public record CopyStatus(String run, CopyReport.Phase phase, String dataId, CopyPosition position,
         Optional<CopyReport.Offer> offer, String trouble, CopyReport.Details details, Optional<Primary> primary,
-        boolean saving) {
+        boolean saving, OptionalLong replayLag) {
     public CopyStatus(String run, CopyReport.Phase phase, String dataId, CopyPosition position,
             Optional<CopyReport.Offer> offer, String trouble, CopyReport.Details details, Optional<Primary> primary) {
-        this(run, phase, dataId, position, offer, trouble, details, primary, false);
+        this(run, phase, dataId, position, offer, trouble, details, primary, false, OptionalLong.empty());
     }
 
     /// @param version of the set for which commits wait

@@ -31,6 +31,9 @@ public final class CopySupervisor {
     /// A note may change with every attempt, and each report is written to the disks of all nodes.
     private static final long NOTE_INTERVAL_MILLIS = 5_000;
 
+    /// A working copy sends several statuses a second.
+    private static final long MAX_STATUS_AGE_MILLIS = 2_000;
+
     private final NodeName self;
     private Optional<CopyStatus> status = Optional.empty();
     private SetPlanner planner = new SetPlanner();
@@ -116,6 +119,19 @@ public final class CopySupervisor {
         return now - heardAt < FAILURE_MILLIS && status.filter(CopyStatus::saving).isPresent();
     }
 
+    /// Whether this is a standby that streams, and whose replay is known to be at most that far behind.
+    public boolean servesReads(State state, Group group, OptionalLong maxLagBytes, long now) {
+        boolean needsLag = maxLagBytes.isPresent()
+                || group.spec().replicated().orElseThrow().engine() instanceof Replicated.Postgresql;
+        return now - heardAt < MAX_STATUS_AGE_MILLIS && CopyStates.servesReads(state, group, self)
+                && status
+                        .filter(each -> each.phase() == Phase.STANDBY && each.trouble().isEmpty()
+                                && each.offer().isEmpty() && !each.details().catchingUp() && !isStalled(each))
+                        .filter(each -> !needsLag
+                                || each.replayLag().stream().anyMatch(lag -> lag <= maxLagBytes.orElse(lag)))
+                        .isPresent();
+    }
+
     private Optional<Long> ownEpoch(Group group) {
         return group.owner().filter(owner -> owner.node().equals(self)).map(Ownership.Owned::epoch);
     }
@@ -188,7 +204,10 @@ public final class CopySupervisor {
                                 end -> asynchronous && end.position().term() == group.replication().term().number()),
                         Feature.VOLUME_PROBES.isIn(state) ? details.volume() : CopyReport.Volume.WORKS,
                         Feature.COPY_FACTS.isIn(state)
-                                ? facts(group, settled.map(CopyReport.Details::facts).orElse(details.facts()))
+                                ? facts(group,
+                                        settled.map(CopyReport.Details::facts)
+                                                .filter(last -> last.settings().equals(details.facts().settings()))
+                                                .orElse(details.facts()))
                                 : CopyFacts.NONE));
         // The log could still have this report at the next failover, when the copy has received more.
         return asynchronous && CopyGoals.follow(state, group, self).isPresent() ? report.following() : report;

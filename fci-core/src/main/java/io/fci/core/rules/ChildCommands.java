@@ -5,7 +5,6 @@ import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
 import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
 
 import io.fci.core.command.Command;
-import io.fci.core.placement.RollingUpdate;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
@@ -60,7 +59,8 @@ public final class ChildCommands {
         }
         requireUserName(group.name());
         boolean role = group.spec().role().filter(each -> each.name().equals(c.resource())).isPresent();
-        if (group.spec().everyNode() || (role && c.act() != Command.ActOnResource.Act.FAIL)) {
+        if (group.spec().everyNode()
+                || (role && c.act() != Command.ActOnResource.Act.FAIL && !RollingRestarts.isRequest(state, c))) {
             throw Refused.because(INVALID_FIELD, "resource '" + c.resource() + "' of group '" + c.group()
                     + "' has a copy on each node; restart one as " + c.group() + "@NODE/" + c.resource()
                     + ", or take the whole group offline or online", "field", "name");
@@ -69,7 +69,7 @@ public final class ChildCommands {
 
     static void checkUpdate(State state, Group group, Command.UpdateGroup c) {
         boolean restarts = ChildGroups.of(state, group).stream().anyMatch(child -> child.owner().isPresent()
-                && ChildGroups.restarts(RollingUpdate.wanted(group, child),
+                && ChildGroups.restarts(ChildGroups.spec(group.spec(), ChildGroups.nodeOf(child)),
                         ChildGroups.spec(c.spec(), ChildGroups.nodeOf(child))));
         if (restarts && !c.allowDisruption()) {
             throw Refused.because(WOULD_DISRUPT, "the change would restart the copies of group '" + c.group()
@@ -99,6 +99,10 @@ public final class ChildCommands {
     }
 
     public static void act(Turn turn, Command.ActOnResource c) {
+        if (RollingRestarts.isRequest(turn.state(), c)) {
+            RollingRestarts.begin(turn, turn.group(c.group()));
+            return;
+        }
         turn.state().group(c.group()).filter(group -> group.name().isChild()
                 && c.act() == Command.ActOnResource.Act.RESTART)
                 .ifPresent(child -> SwitchoverRules.beforeStop(turn, child.name().root(), ChildGroups.nodeOf(child)));

@@ -150,11 +150,18 @@ public final class ChildRules {
                 return;
             }
             var child = step.get().child();
+            boolean requested = parent.replication().restart().isPresent();
+            if (requested && ChildGroups.restarts(child.spec(), RollingUpdate.wanted(parent, child))
+                    && RollingRestarts.isIndispensable(turn.state(), parent, ChildGroups.nodeOf(child))) {
+                RolloutRules.fail(turn, parent, MessageCode.RESTART_NEEDS_COPY.of(name, ChildGroups.nodeOf(child)));
+                continue;
+            }
             step.get().move().ifPresentOrElse(
                     dependant -> Moves.leave(turn, dependant, dependant.owner().orElseThrow(),
                             RollingUpdate.target(turn.state(), dependant), Operation.Kind.MOVE,
                             Operation.Cause.CONFIG_CHANGED,
-                            MessageCode.COPY_TO_BE_UPDATED.of(name, ChildGroups.nodeOf(child))),
+                            (requested ? MessageCode.COPY_TO_BE_RESTARTED : MessageCode.COPY_TO_BE_UPDATED).of(name,
+                                    ChildGroups.nodeOf(child))),
                     () -> redefine(turn, parent, child));
         }
     }
@@ -171,17 +178,24 @@ public final class ChildRules {
         }
     }
 
+    /// Whether the definition, and not only a request, calls for its restart.
+    static boolean needsUpdate(Group parent, Group child) {
+        return ChildGroups.restarts(child.spec(),
+                ChildGroups.spec(parent.spec(), ChildGroups.nodeOf(child), ChildGroups.lastRestart(child)));
+    }
+
     /// The caller of an update can wait until all nodes have it.
     static void updated(Turn turn, Group parent) {
         if (parent.desired() == Desired.OFFLINE || ChildGroups.of(turn.state(), parent).stream()
-                .noneMatch(child -> ChildGroups.restarts(child.spec(), RollingUpdate.wanted(parent, child)))) {
+                .noneMatch(child -> needsUpdate(parent, child))) {
             return;
         }
         if (parent.spec().everyNode()) {
             turn.put(Operations.begin(turn, parent, Operation.Kind.RESTART, Operation.Cause.CONFIG_CHANGED,
                     GroupRules.changed(parent), OptionalLong.empty()));
         } else if (Feature.ROLLOUT_OPERATIONS.isIn(turn.state())) {
-            RolloutRules.begin(turn, parent);
+            RolloutRules.begin(turn, parent.withReplication(parent.replication().withRestart(Optional.empty())),
+                    Operation.Cause.CONFIG_CHANGED, GroupRules.changed(parent));
         }
     }
 

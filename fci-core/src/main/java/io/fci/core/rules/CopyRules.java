@@ -7,6 +7,7 @@ import static io.fci.core.command.Refusal.Reason.WOULD_DISRUPT;
 
 import io.fci.core.command.Command;
 import io.fci.core.placement.RequirementResults;
+import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Copy;
 import io.fci.core.state.Copy.Membership;
@@ -91,7 +92,7 @@ public final class CopyRules {
         if (!next.isAdopted() && c.node().equals(CopyStates.policy(group).dataFrom()) && report.phase() == Phase.STANDBY
                 && !report.dataId().isEmpty()) {
             next = next.with(c.node(), next.copy(c.node()).as(Membership.IN_SYNC, report.dataId()))
-                    .withVersion(turn.revision()).withAdoption(Optional.empty());
+                    .withVersion(turn.revision()).withAdoption(next.adoption().filter(AdoptionTerms::reuseStandbys));
             event(turn, Severity.INFO, EventCode.COPY_IN_SYNC, group, c.node(), MessageCode.COPY_ADOPTED);
         }
         turn.put(group.withReplication(next.withTerm(SwitchoverRules.reported(turn, group, c.node(), report))));
@@ -106,9 +107,13 @@ public final class CopyRules {
     }
 
     private static boolean isTooLarge(CopyFacts facts) {
-        return facts.remarks().length() > CopyFacts.MAX_REMARKS || facts.former().filter(
-                data -> data.lineage().length() > CopyReport.MAX_TEXT || data.forks().size() > FormerData.MAX_FORKS)
-                .isPresent();
+        var pending = facts.settings().pendingRestart();
+        return pending.size() > CopyFacts.Settings.MAX_NAMES
+                || pending.stream().anyMatch(name -> name.length() > CopyReport.MAX_TEXT)
+                || facts.remarks().length() > CopyFacts.MAX_REMARKS || facts.former().filter(
+                        data -> data.lineage().length() > CopyReport.MAX_TEXT
+                                || data.forks().size() > FormerData.MAX_FORKS)
+                        .isPresent();
     }
 
     /// Each assignment changes the version, so this also refuses a former owner.
@@ -141,7 +146,10 @@ public final class CopyRules {
                 next = next.with(node, next.copy(node).as(Membership.JOINING, c.members().get(node)));
             }
             if (joins) {
-                event(turn, Severity.INFO, EventCode.COPY_JOINING, group, node, Feature.JOINS_AS_PROGRESS.isIn(turn.state()) ? MessageCode.COPY_CAUGHT_UP : MessageCode.COPY_JOINING);
+                event(turn, Severity.INFO, EventCode.COPY_JOINING, group, node,
+                        Feature.JOINS_AS_PROGRESS.isIn(turn.state())
+                                ? MessageCode.COPY_CONFIRMS_COMMITS
+                                : MessageCode.COPY_JOINING);
             }
         }
         if (c.reconfirm()) {
@@ -347,7 +355,8 @@ public final class CopyRules {
 
     /// The lost history may have dropped any member, and may have adopted the data.
     static Group recovered(Turn turn, Group group) {
-        var next = group.replication().withTerm(group.replication().term().withEnd(Optional.empty()));
+        var next = group.replication().withRestart(Optional.empty())
+                .withTerm(group.replication().term().withEnd(Optional.empty()));
         for (var node : next.members().keySet()) {
             next = next.with(node, next.copy(node).dropped(MessageCode.COPY_AFTER_RECOVERY.of()));
         }

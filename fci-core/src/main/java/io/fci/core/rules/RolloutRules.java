@@ -10,6 +10,7 @@ import io.fci.core.state.MessageCode;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.State;
+import io.fci.core.status.CopyFaults;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.Times;
@@ -22,12 +23,11 @@ import java.util.OptionalLong;
 public final class RolloutRules {
     private RolloutRules() {}
 
-    static void begin(Turn turn, Group parent) {
+    static void begin(Turn turn, Group parent, Operation.Cause cause, Message why) {
         long id = turn.nextOperation();
         Operations.end(turn, parent.replication().rollout(), new Operation.Progress.Superseded(id));
         turn.put(new Operation(id, Operation.Kind.RESTART, new Operation.About.OfGroup(parent.name()),
-                new Operation.Trigger(turn.principal(), Operation.Cause.CONFIG_CHANGED,
-                        turn.stored(GroupRules.changed(parent))),
+                new Operation.Trigger(turn.principal(), cause, turn.stored(why)),
                 Operation.Route.NONE, Operation.Course.begun(turn.moment(), OptionalLong.empty())));
         turn.put(parent.withReplication(parent.replication().withRollout(OptionalLong.of(id))));
     }
@@ -47,7 +47,9 @@ public final class RolloutRules {
             fail(turn, parent, failure.get());
         } else if (isComplete(state, parent) && Operations.running(turn, parent).isEmpty()) {
             if (parent.owner().isPresent()) {
-                Operations.end(turn, parent.replication().rollout(), new Operation.Progress.Succeeded());
+                if (!RollingRestarts.beginSecondRound(turn, parent)) {
+                    end(turn, parent, new Operation.Progress.Succeeded());
+                }
             } else {
                 fail(turn, parent, Verdicts.idle(state, parent));
             }
@@ -55,7 +57,14 @@ public final class RolloutRules {
     }
 
     static void fail(Turn turn, Group parent, Message why) {
-        Operations.end(turn, parent.replication().rollout(), new Operation.Progress.Failed(why));
+        end(turn, parent, new Operation.Progress.Failed(why));
+    }
+
+    /// Unlike an update, a restart does not continue after its operation: no operator would expect that switchover.
+    private static void end(Turn turn, Group parent, Operation.Progress result) {
+        Operations.end(turn, parent.replication().rollout(), result);
+        turn.state().group(parent.name()).filter(group -> group.replication().restart().isPresent())
+                .ifPresent(group -> turn.put(group.withReplication(group.replication().withRestart(Optional.empty()))));
     }
 
     private static boolean isComplete(State state, Group parent) {
@@ -76,6 +85,9 @@ public final class RolloutRules {
             } else if (CopyStates.report(state, parent, node)
                     .filter(report -> report.details().facts().has(CopyFacts.Fault.REFUSES_FCI)).isPresent()) {
                 return Optional.of(MessageCode.COPY_IMPAIRED.of(parent.name(), node, MessageCode.REFUSES_FCI.of()));
+            } else if (RollingUpdate.haltingFault(state, parent, node).isPresent()) {
+                return RollingUpdate.haltingFault(state, parent, node)
+                        .map(fault -> MessageCode.COPY_IMPAIRED.of(parent.name(), node, CopyFaults.of(fault)));
             } else if (RollingUpdate.giveUpAt(state, parent, child).orElse(Long.MAX_VALUE) <= turn.now()) {
                 return Optional.of(MessageCode.COPY_NOT_READY.of(node, Times.period(RollingUpdate.MAX_WAIT_MILLIS)));
             }

@@ -5,6 +5,7 @@ package io.fci.core.state;
 ///
 /// @param discardUnlogged the first start may empty PostgreSQL's unlogged tables
 /// @param acceptDataLoss the source may lack data that a copy of a former group has
-public record AdoptionTerms(boolean discardUnlogged, boolean acceptDataLoss) {
-    public static final AdoptionTerms LOSSLESS = new AdoptionTerms(false, false);
+/// @param reuseStandbys other hosts keep data that the source contains
+public record AdoptionTerms(boolean discardUnlogged, boolean acceptDataLoss, boolean reuseStandbys) {
+    public static final AdoptionTerms LOSSLESS = new AdoptionTerms(false, false, false);
 }

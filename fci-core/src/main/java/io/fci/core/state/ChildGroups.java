@@ -12,6 +12,9 @@ public final class ChildGroups {
     private static final long COPY_PERIOD_MILLIS = 60_000;
     private static final long COPY_RETRY_MILLIS = 30_000;
 
+    /// A new value in a copy's environment makes a rollout restart it.
+    private static final String RESTART_VARIABLE = "FCI_COPY_RESTART";
+
     private ChildGroups() {}
 
     /// By node name.
@@ -50,8 +53,20 @@ public final class ChildGroups {
         return name.isChild() && state.group(name.root()).flatMap(root -> root.spec().role()).isPresent();
     }
 
+    /// Identifies the last requested restart of a copy of data.
+    public static Optional<String> lastRestart(Group child) {
+        return child.spec().resources().stream().findFirst().map(ResourceSpec::kind)
+                .filter(ResourceKind.Process.class::isInstance)
+                .map(kind -> ((ResourceKind.Process) kind).environment().get(RESTART_VARIABLE));
+    }
+
     public static GroupSpec spec(GroupSpec parent, NodeName node) {
-        var resources = parent.role().map(role -> List.of(copy(role)))
+        return spec(parent, node, Optional.empty());
+    }
+
+    /// @param restart see [#lastRestart]
+    public static GroupSpec spec(GroupSpec parent, NodeName node, Optional<String> restart) {
+        var resources = parent.role().map(role -> List.of(copy(role, restart)))
                 .orElseGet(() -> parent.resources().stream().map(ChildGroups::pinned).toList());
         return new GroupSpec(List.of(node), List.of(), parent.failover(), resources, "", Takeover.LEASE, Failback.NEVER,
                 GroupSpec.Apart.NONE, parent.priority(), parent.everyNode() ? parent.requires() : List.of(),
@@ -76,13 +91,16 @@ public final class ChildGroups {
     }
 
     /// The copy itself notices a server that runs outside FCI, so it needs no probe.
-    private static ResourceSpec copy(ResourceSpec role) {
+    private static ResourceSpec copy(ResourceSpec role, Optional<String> restart) {
+        var copy = ((Replicated) role.kind()).engine().copy();
+        var process = restart.map(id -> new ResourceKind.Process(copy.command(),
+                Sorted.with(copy.environment(), RESTART_VARIABLE, id), copy.user(), copy.workingDirectory(),
+                copy.stopSignal(), copy.stopCommand(), copy.readiness(), copy.provision())).orElse(copy);
 
         return new ResourceSpec(role.name(), List.of(),
                 restarting(role.policy(), COPY_RESTARTS, COPY_PERIOD_MILLIS,
                         new ResourcePolicy.Retry.After(COPY_RETRY_MILLIS)),
-                ((Replicated) role.kind()).engine().copy(),
-                List.of(), ProbeMethod.Setting.SKIP);
+                process, List.of(), ProbeMethod.Setting.SKIP);
     }
 
     private static ResourcePolicy restarting(ResourcePolicy policy, int restarts, long periodMillis,

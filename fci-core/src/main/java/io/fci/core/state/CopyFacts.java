@@ -1,5 +1,6 @@
 package io.fci.core.state;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
@@ -8,8 +9,9 @@ import java.util.SortedSet;
 /// @param persistence empty until the server has answered, and from a driver of an earlier release
 /// @param remarks for operators, such as the settings that FCI overrides; no rule reads them
 /// @param former present while a copy without a data ID holds the data of another group
+/// @param settings of a running PostgreSQL server
 public record CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedSet<Fault> faults, String remarks,
-        Optional<FormerData> former) {
+        Optional<FormerData> former, Settings settings) {
     public static final CopyFacts NONE = new CopyFacts(Optional.empty(), Sorted.emptySet(), "", Optional.empty());
     public static final int MAX_REMARKS = 1_000;
 
@@ -17,7 +19,22 @@ public record CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedS
         faults = Sorted.copyOf(faults);
     }
 
-    /// A fault of a server that is alive, so that no kill would help. The names are stored.
+    public CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedSet<Fault> faults, String remarks, Optional<FormerData> former) {
+this(persistence, faults, remarks, former, Settings.NONE);
+}
+
+/// @param generation of the definition whose [PostgresSettings] it has loaded or rejected; 0 if that has none
+/// @param pendingRestart the names of the settings that only a restart changes
+public record Settings(long generation, List<String> pendingRestart) {
+public static final Settings NONE = new Settings(0, List.of());
+public static final int MAX_NAMES = 32;
+
+public Settings {
+pendingRestart = List.copyOf(pendingRestart);
+}
+}
+
+/// A fault of a server that is alive, so that no kill would help. The names are stored.
     public enum Fault {
         REFUSES_FCI,
         /// For a reason that another primary would have too.
@@ -31,14 +48,24 @@ public record CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedS
         /// No other copy could be cloned from this primary.
         NOT_CLONEABLE,
         /// A standby streams, but cannot serve reads yet.
-        ADMITS_NO_CLIENTS
-    }
+        ADMITS_NO_CLIENTS,
+/// It runs with its last working settings, because the group's do not work.
+SETTINGS_REJECTED,
+/// `ALTER SYSTEM` has set a parameter of the group.
+SETTINGS_OVERRIDDEN,
+/// A declared replication slot is missing or invalid on the primary.
+SLOT_LOST,
+/// The promotion of this standby would lose a declared slot.
+SLOT_NOT_READY,
+/// Other copies could not verify its certificate.
+CERTIFICATE_REJECTED
+}
 
     public boolean has(Fault fault) {
         return faults.contains(fault);
     }
 
     public CopyFacts withPersistence(Optional<FinalPosition.Persistence> next) {
-        return new CopyFacts(next, faults, remarks, former);
+        return new CopyFacts(next, faults, remarks, former, settings);
     }
 }

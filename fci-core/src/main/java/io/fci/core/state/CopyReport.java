@@ -60,7 +60,7 @@ public record CopyReport(long epoch, int attempt, String run, Phase phase, Strin
 
         /// Whether it would be a worse primary than a copy that works.
         public boolean isImpaired() {
-            return volume == Volume.STALLED || cannotStore();
+            return volume == Volume.STALLED || cannotStore() || facts.has(CopyFacts.Fault.CERTIFICATE_REJECTED);
         }
     }
 

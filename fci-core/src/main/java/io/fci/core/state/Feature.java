@@ -190,7 +190,11 @@ public enum Feature {
     /// The refusal of writable storage in a group on every node does not advise a takeover policy.
     EVERY_NODE_STORAGE_ADVICE(5),
     /// The event of a joining copy has a new code. The old one keeps its text, so mixed releases show one history.
-    JOINS_AS_PROGRESS(5);
+    JOINS_AS_PROGRESS(5),
+    /// A PostgreSQL group may have [PostgresSettings] and verified TLS.
+    POSTGRES_SETTINGS(5),
+    /// The restart of a replicated resource restarts its copies in turn.
+    ROLLING_RESTARTS(5);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

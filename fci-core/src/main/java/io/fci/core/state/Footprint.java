@@ -124,7 +124,8 @@ public record Footprint(long bytes, long values) {
             case ResourceKind.NetworkName name -> sum(name.names(), fqdn -> RECORD.plus(text(fqdn)));
             case ResourceKind.Process process -> process(process);
             case ResourceKind.SystemdUnit unit -> text(unit.unit());
-            case Replicated replicated -> COPIES.plus(process(replicated.engine().copy()));
+            case Replicated replicated ->
+                COPIES.plus(process(replicated.engine().copy())).plus(texts(replicated.settings().texts()));
             case OcfAgent ocf -> text(ocf.agent()).plus(entries(ocf.parameters())).plus(texts(ocf.environmentFiles()))
                     .plus(sum(ocf.deepMonitors(), _ -> RECORD));
             case FileSystem mount -> texts(List.of(mount.device(), mount.directory(), mount.format(), mount.options()));

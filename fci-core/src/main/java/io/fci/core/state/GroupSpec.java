@@ -197,6 +197,11 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
 
     /// What every node has to know before it can be told of it; empty: the first release understands it.
     public Optional<Feature> needs() {
+        if (replicated().filter(
+                each -> !each.settings().equals(PostgresSettings.NONE) || !each.tls().equals(Replicated.Tls.UNVERIFIED))
+                .isPresent()) {
+            return Optional.of(Feature.POSTGRES_SETTINGS);
+        }
         if (hasChildren() || !localRequirements().isEmpty()) {
             return Optional.of(Feature.COPIES);
         }

@@ -35,22 +35,43 @@ public record Replicated(Engine engine, Policy policy) implements ResourceKind {
     /// @param cluster "15/main" in Debian's layout, which gives the defaults of the three paths; empty otherwise
     /// @param walLimitBytes 0: a fifth of the volume
     public record Postgresql(String cluster, String dataDirectory, String binDirectory, String configFile, String user,
-            long walLimitBytes) implements Engine {
+            long walLimitBytes, PostgresSettings settings, Tls tls) implements Engine {
+        public Postgresql(String cluster, String dataDirectory, String binDirectory, String configFile, String user,
+                long walLimitBytes) {
+            this(cluster, dataDirectory, binDirectory, configFile, user, walLimitBytes, PostgresSettings.NONE,
+                    Tls.UNVERIFIED);
+        }
+
         @Override
         public Process copy() {
             var bin = binDirectory.isEmpty()
                     ? "/usr/lib/postgresql/" + cluster.replaceFirst("/.*", "/bin")
                     : binDirectory;
             var config = (cluster.isEmpty() ? identity() : "/etc/postgresql/" + cluster) + "/postgresql.conf";
-            return new Process(
-                    List.of(PROGRAM, "postgresql", identity(), bin, configFile.isEmpty() ? config : configFile,
-                            Long.toString(walLimitBytes)),
-                    Sorted.empty(), Optional.of(user), Optional.empty(), Process.SIGTERM);
+            var command = Stream.of(PROGRAM, "postgresql", identity(), bin, configFile.isEmpty() ? config : configFile,
+                    Long.toString(walLimitBytes));
+            return new Process(Stream.concat(command, tls.arguments()).toList(), Sorted.empty(), Optional.of(user),
+                    Optional.empty(), Process.SIGTERM);
         }
 
         @Override
         public String identity() {
             return dataDirectory.isEmpty() ? "/var/lib/postgresql/" + cluster : dataDirectory;
+        }
+    }
+
+    /// How copies check each other's certificates. It is part of their command, so a change goes node by node.
+///
+/// @param caFile empty: they check nothing
+    public record Tls(String caFile, boolean anyHost) {
+        public static final Tls UNVERIFIED = new Tls("", false);
+
+        public boolean isVerified() {
+            return !caFile.isEmpty();
+        }
+
+        Stream<String> arguments() {
+            return isVerified() ? Stream.of(caFile, Boolean.toString(anyHost)) : Stream.empty();
         }
     }
 
@@ -76,6 +97,14 @@ public record Replicated(Engine engine, Policy policy) implements ResourceKind {
         public String identity() {
             return "";
         }
+    }
+
+    public PostgresSettings settings() {
+        return engine instanceof Postgresql postgresql ? postgresql.settings() : PostgresSettings.NONE;
+    }
+
+    public Tls tls() {
+        return engine instanceof Postgresql postgresql ? postgresql.tls() : Tls.UNVERIFIED;
     }
 
     /// Whether the user's own program controls the server.

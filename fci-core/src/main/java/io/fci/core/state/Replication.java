@@ -10,12 +10,14 @@ import java.util.TreeMap;
 ///
 /// @param version the revision of the last change of the set or the owner; 0 until the data has been adopted
 /// @param secret with which the copies authenticate to each other; no API shows it
-/// @param adoption present until a group whose adoption is checked has adopted its data
+/// @param adoption present until a group whose adoption is checked has adopted its data, and for good if it
+///        reuses standbys
 /// @param rollout the operation of the last update that restarts copies. The group's own operation changes meanwhile
+/// @param restart present while the rollout is a requested restart
 public record Replication(SortedMap<NodeName, Copy> copies, long version, Term term, Secret secret,
-        Optional<AdoptionTerms> adoption, OptionalLong rollout) {
+        Optional<AdoptionTerms> adoption, OptionalLong rollout, Optional<Restart> restart) {
     public static final Replication NONE = new Replication(Sorted.empty(), 0,
-            Term.of(0, ""), Secret.NONE, Optional.empty(), OptionalLong.empty());
+            Term.of(0, ""), Secret.NONE, Optional.empty(), OptionalLong.empty(), Optional.empty());
 
     public Replication {
         copies = Sorted.copyOf(copies);
@@ -46,7 +48,14 @@ public record Replication(SortedMap<NodeName, Copy> copies, long version, Term t
         }
     }
 
-    /// Keeps the value out of logs.
+    /// The rounds of a requested restart. The names are stored.
+public enum Restart {
+ALL_COPIES,
+/// A standby can lower a limit only after the primary has.
+STANDBYS_AGAIN
+}
+
+/// Keeps the value out of logs.
     public record Secret(String value) {
         public static final Secret NONE = new Secret("");
 
@@ -85,26 +94,30 @@ public record Replication(SortedMap<NodeName, Copy> copies, long version, Term t
 
     public Replication with(NodeName node, Copy copy) {
         return new Replication(copy.equals(Copy.NONE) ? Sorted.without(copies, node) : Sorted.with(copies, node, copy),
-                version, term, secret, adoption, rollout);
+                version, term, secret, adoption, rollout, restart);
     }
 
     public Replication withVersion(long revision) {
-        return new Replication(copies, revision, term, secret, adoption, rollout);
+        return new Replication(copies, revision, term, secret, adoption, rollout, restart);
     }
 
     public Replication withTerm(Term next) {
-        return new Replication(copies, version, next, secret, adoption, rollout);
+        return new Replication(copies, version, next, secret, adoption, rollout, restart);
     }
 
     public Replication withSecret(Secret next) {
-        return new Replication(copies, version, term, next, adoption, rollout);
+        return new Replication(copies, version, term, next, adoption, rollout, restart);
     }
 
     public Replication withAdoption(Optional<AdoptionTerms> next) {
-        return new Replication(copies, version, term, secret, next, rollout);
+        return new Replication(copies, version, term, secret, next, rollout, restart);
     }
 
     public Replication withRollout(OptionalLong operation) {
-        return new Replication(copies, version, term, secret, adoption, operation);
+        return new Replication(copies, version, term, secret, adoption, operation, restart);
     }
+
+public Replication withRestart(Optional<Restart> round) {
+return new Replication(copies, version, term, secret, adoption, rollout, round);
+}
 }

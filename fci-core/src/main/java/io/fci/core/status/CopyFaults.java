@@ -37,6 +37,11 @@ public final class CopyFaults {
             case ARCHIVE_FAILS -> MessageCode.ARCHIVE_FAILS;
             case ARCHIVE_GAP -> MessageCode.ARCHIVE_GAP;
             case STRANDED_SLOT -> MessageCode.STRANDED_SLOT;
+            case SETTINGS_REJECTED -> MessageCode.SETTINGS_REJECTED;
+            case SETTINGS_OVERRIDDEN -> MessageCode.SETTINGS_OVERRIDDEN;
+            case SLOT_LOST -> MessageCode.SLOT_LOST;
+            case SLOT_NOT_READY -> MessageCode.SLOT_NOT_READY;
+            case CERTIFICATE_REJECTED -> MessageCode.CERTIFICATE_REJECTED;
             case NOT_CLONEABLE -> MessageCode.NOT_CLONEABLE;
             case ADMITS_NO_CLIENTS -> MessageCode.ADMITS_NO_CLIENTS;
         }).of();

@@ -156,4 +156,8 @@ public final class CopyStates {
                 : child.resources().values().stream().filter(each -> each.phase() != ResourceState.Phase.ONLINE)
                         .flatMap(each -> each.failure().stream()).findFirst();
     }
+
+    public static boolean hasFault(State state, Group group, NodeName node, CopyFacts.Fault fault) {
+        return report(state, group, node).filter(report -> report.details().facts().has(fault)).isPresent();
+    }
 }

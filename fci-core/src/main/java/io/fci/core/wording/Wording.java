@@ -95,7 +95,7 @@ public final class Wording {
             case PRIMARY_FAILED -> "{0} stops on {1}, and the best eligible copy takes over: {2}";
             case COPY_ADOPTED -> "{0} has adopted the data on {1} as its first copy";
             case COPY_JOINING -> "commits of {0} now wait for the copy on {1}";
-            case COPY_CAUGHT_UP -> "the copy of {0} on {1} has caught up, and confirms each new commit";
+            case COPY_CONFIRMS_COMMITS -> "the copy of {0} on {1} has caught up, and confirms each new commit";
             case COPY_IN_SYNC -> "the copy of {0} on {1} is in sync";
             case COPY_DROPPED -> "the copy of {0} on {1} was dropped because {2}";
             case PRIMARY_PREPARED ->
@@ -130,6 +130,16 @@ public final class Wording {
             case CANNOT_STORE -> "its server cannot write to its disk";
             case ARCHIVE_FAILS -> "its WAL is not being archived";
             case ARCHIVE_GAP -> "the WAL archive has a gap";
+            case SETTINGS_REJECTED -> "it keeps its last working settings, because the group's do not work there";
+            case SETTINGS_OVERRIDDEN -> "ALTER SYSTEM overrides a setting of the group";
+            case SLOT_LOST -> "a declared replication slot is lost";
+            case SLOT_NOT_READY -> "it has no usable copy of a declared replication slot";
+            case CERTIFICATE_REJECTED -> "its TLS certificate fails the group's verification";
+            case HAS_UNREADY_SLOT -> "has a copy whose promotion would lose a replication slot";
+            case HAS_REJECTED_CERTIFICATE -> "has a copy whose TLS certificate the others would refuse";
+            case ROLLING_RESTART -> "a restart of the copies of {0} was requested";
+            case RESTART_NEEDS_COPY -> "the copy of {0} on {1} cannot restart without an outage";
+            case COPY_TO_BE_RESTARTED -> "the copy of {0} on {1} is about to restart";
             case STRANDED_SLOT -> "it is a standby with a replication slot that is not FCI's";
             case NOT_CLONEABLE -> "no copy can be cloned from it";
             case ADMITS_NO_CLIENTS -> "its server admits no client, probably until a transaction with many savepoints"

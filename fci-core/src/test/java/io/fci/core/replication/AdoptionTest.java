@@ -32,7 +32,7 @@ class AdoptionTest {
 
     private String create(boolean acceptDataLoss) {
         cluster.apply(new Command.CreateGroup(DB, ToyCluster.database(List.of(), OptionalInt.empty(), false, 0),
-                Sorted.empty(), Group.Desired.ONLINE).with(new AdoptionTerms(false, acceptDataLoss)));
+                Sorted.empty(), Group.Desired.ONLINE).with(new AdoptionTerms(false, acceptDataLoss, false)));
         cluster.runFor(5_000);
         return Wording.of(Verdicts.idle(cluster.state, cluster.db()));
     }

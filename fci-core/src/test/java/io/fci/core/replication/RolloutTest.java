@@ -9,7 +9,10 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.placement.RollingUpdate;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.Operation;
+import io.fci.core.state.ResourceName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -88,5 +91,61 @@ class RolloutTest {
         cluster.apply(new Command.DeleteGroup(DB, OptionalLong.empty(), true));
         assertThat(cluster.state.operation(second).orElseThrow().progress())
                 .isInstanceOf(Operation.Progress.Failed.class);
+    }
+
+    private Outcome restart() {
+        return cluster
+                .apply(new Command.ActOnResource(DB, new ResourceName("main"), Command.ActOnResource.Act.RESTART));
+    }
+
+    /// The nodes whose copies the operation restarts, in order.
+    private List<String> restarted(Class<? extends Operation.Progress> result) {
+        var nodes = new ArrayList<String>();
+        cluster.watcher = (before, _) -> ChildGroups.of(cluster.state, cluster.db()).stream()
+                .filter(child -> !child.spec().equals(before.group(child.name()).orElseThrow().spec()))
+                .forEach(child -> nodes.add(ChildGroups.nodeOf(child).value()));
+        assertThat(end(((Outcome.Accepted) restart()).operation().orElseThrow())).isInstanceOf(result);
+        cluster.hosts.values().forEach(host -> host.copy.faults.clear());
+        cluster.runFor(20_000);
+        assertThat(cluster.commits()).isTrue();
+        return nodes;
+    }
+
+    @Test
+    void aRestartTakesTheStandbysFirst() {
+        assertThat(restarted(Operation.Progress.Succeeded.class)).containsExactly("b", "c", "a");
+        assertThat(cluster.owner(DB)).contains(B);
+        assertThat(restarted(Operation.Progress.Succeeded.class)).containsExactly("a", "c", "b");
+    }
+
+    @Test
+    void standbysRestartOnceMoreForALowerLimit() {
+        cluster.hosts.get(C).copy.settings = new CopyFacts.Settings(0, List.of("max_connections"));
+        assertThat(restarted(Operation.Progress.Succeeded.class)).containsExactly("b", "c", "a", "a", "c");
+    }
+
+    @Test
+    void aRestartEndsForGoodAtACopyThatRejectsItsSettings() {
+        cluster.hosts.get(B).copy.faults.add(CopyFacts.Fault.SETTINGS_REJECTED);
+        assertThat(restarted(Operation.Progress.Failed.class)).containsExactly("b");
+    }
+
+    @Test
+    void aRestartStopsNoCopyThatCommitsNeed() {
+        long id = ((Outcome.Accepted) restart()).operation().orElseThrow();
+        cluster.crash(C);
+        assertThat(end(id)).isInstanceOf(Operation.Progress.Failed.class);
+        assertThat(cluster.owner(DB)).contains(ToyCluster.A);
+        assertThat(restart()).isNotInstanceOf(Outcome.Accepted.class);
+    }
+
+    @Test
+    void aMissingSlotPreventsAMoveButNoFailover() {
+        List.of(B, C).forEach(node -> cluster.hosts.get(node).copy.faults.add(CopyFacts.Fault.SLOT_NOT_READY));
+        cluster.runFor(6_000);
+        assertThat(cluster.move(B)).isNotInstanceOf(Outcome.Accepted.class);
+        cluster.crash(ToyCluster.A);
+        cluster.runFor(1_000);
+        assertThat(cluster.commits()).isTrue();
     }
 }

@@ -7,12 +7,13 @@ import io.fci.core.state.CopyReport.Phase;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.FinalPosition.Persistence;
 import io.fci.core.state.FormerData;
-import io.fci.core.state.Sorted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -49,6 +50,8 @@ final class ToyCopy {
     int loading;
     CopyReport.Volume volume = CopyReport.Volume.WORKS;
     Optional<FormerData> former = Optional.empty();
+final SortedSet<CopyFacts.Fault> faults = new TreeSet<>();
+CopyFacts.Settings settings = CopyFacts.Settings.NONE;
     private List<Long> saved = List.of();
     private final Flaw flaw;
     private final LongSupplier unique;
@@ -222,7 +225,7 @@ final class ToyCopy {
                 .filter(_ -> sealed), "",
                 new CopyReport.Details(0, 0, lead.isPresent() && committed < writes.size(), "", "", false, end,
                         volume,
-                        new CopyFacts(persistence, Sorted.emptySet(), "", former.filter(_ -> dataId.isEmpty()))),
+                        new CopyFacts(persistence, faults, "", former.filter(_ -> dataId.isEmpty()), settings)),
                 lead.map(each -> new CopyStatus.Primary(each.epoch(), new CopyPosition(term - 1, fork), claimedVersion,
                         committed > fork, false, true, followers)));
     }

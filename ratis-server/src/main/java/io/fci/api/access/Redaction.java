@@ -13,10 +13,12 @@ import io.fci.v1.HealthCheck;
 import io.fci.v1.Node;
 import io.fci.v1.NotificationSpec;
 import io.fci.v1.Ocf;
+import io.fci.v1.Postgresql;
 import io.fci.v1.Process;
 import io.fci.v1.Replicated;
 import io.fci.v1.Requirement;
 import io.fci.v1.RequirementStatus;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +33,7 @@ public final class Redaction {
     public static final String MARK = CredentialText.MARK;
 
     private static final Set<Descriptor> WITH_SECRETS = Set.of(Process.getDescriptor(), Replicated.getDescriptor(),
-            Ocf.getDescriptor(),
+            Postgresql.getDescriptor(), Ocf.getDescriptor(),
             FileSystem.getDescriptor(), HealthCheck.Exec.getDescriptor(), HealthCheck.Http.getDescriptor(),
             FencingDevice.getDescriptor(), CustomResource.getDescriptor(), NotificationSpec.getDescriptor(),
             Requirement.Exec.getDescriptor(), RequirementStatus.Result.getDescriptor());
@@ -67,6 +69,8 @@ public final class Redaction {
             case Replicated replicated ->
                 replicated.toBuilder().setProcess((Process) withoutSecrets(replicated.getProcess()))
                         .clearDriver().addAllDriver(program(replicated.getDriverList())).build();
+            case Postgresql pg -> pg.toBuilder().putAllParameters(hidden(pg.getParametersMap())).clearHba()
+                    .addAllHba(Collections.nCopies(pg.getHbaCount(), MARK)).build();
             case Ocf ocf -> ocf.toBuilder().putAllParameters(hidden(ocf.getParametersMap())).build();
             case CustomResource custom ->
                 custom.toBuilder().putAllParameters(hidden(custom.getParametersMap())).build();
@@ -99,6 +103,7 @@ public final class Redaction {
             case Process process -> process.getEnvironmentMap().containsValue(MARK)
                     || process.getCommandList().contains(MARK) || process.getStopCommandList().contains(MARK);
             case Replicated replicated -> isIn(replicated.getProcess()) || replicated.getDriverList().contains(MARK);
+            case Postgresql pg -> pg.getParametersMap().containsValue(MARK) || pg.getHbaList().contains(MARK);
             case Ocf ocf -> ocf.getParametersMap().containsValue(MARK);
             case CustomResource custom -> custom.getParametersMap().containsValue(MARK);
             case FileSystem mount -> mount.getOptions().contains(MARK);

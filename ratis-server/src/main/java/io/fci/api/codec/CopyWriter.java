@@ -7,6 +7,7 @@ import io.fci.core.replication.CopyLag;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
+import io.fci.core.status.CopySettings;
 import io.fci.v1.GroupStatus;
 import java.util.Map;
 
@@ -18,6 +19,9 @@ public final class CopyWriter {
         for (var copy : CopyView.of(state, group)) {
             status.addCopiesBuilder().setNode(ApiNames.of(copy.node())).setInSync(copy.inSync())
                     .setDetail(copy.detail())
+                    .addAllPendingRestart(CopySettings.pendingRestart(state, group, copy.node()))
+                    .setSettings(io.fci.v1.CopyStatus.Settings.valueOf("SETTINGS_"
+                            + CopySettings.of(state, group, copy.node()).map(Enum::name).orElse("UNSPECIFIED")))
                     .setState(io.fci.v1.CopyStatus.State.valueOf("STATE_" + copy.condition().name()))
                     .setRole(switch (copy.role()) {
                         case NONE -> io.fci.v1.CopyStatus.Role.ROLE_UNSPECIFIED;

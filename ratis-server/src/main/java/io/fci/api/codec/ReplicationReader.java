@@ -41,7 +41,12 @@ final class ReplicationReader {
             throw Malformed.field(FIELD + ".allow_data_loss", "Redis replicates asynchronously, so a failover may lose"
                     + " writes; accept that with allow_data_loss");
         }
-        return new Replicated(engine, policy(replication));
+        var replicated = new Replicated(engine, policy(replication));
+        if (replicated.settings().hasLogicalSlots() && replication.getAllowDataLoss()) {
+            throw Malformed.field(field + ".postgresql.slots", "with allow_data_loss, a subscriber could get ahead of"
+                    + " the next primary and miss its changes; leave out that field or the logical slots");
+        }
+        return replicated;
     }
 
     private static Replicated.Policy policy(io.fci.v1.Replication given) {
@@ -80,10 +85,15 @@ final class ReplicationReader {
             throw Malformed.field(field + ".wal_limit",
                     "wal_limit is too small; give at least " + LimitReader.bytes(MIN_WAL_LIMIT));
         }
+        if (given.getTlsAnyHost() && given.getTlsCaFile().isEmpty()) {
+            throw Malformed.field(field + ".tls_any_host", "tls_any_host needs tls_ca_file");
+        }
         return new Replicated.Postgresql(given.getCluster(), path(field + ".data_directory", given.getDataDirectory()),
                 path(field + ".bin_directory", given.getBinDirectory()),
                 path(field + ".config_file", given.getConfigFile()),
-                ProcessReader.user(field + ".user", given.getUser()).orElse("postgres"), walLimit);
+                ProcessReader.user(field + ".user", given.getUser()).orElse("postgres"), walLimit,
+                PostgresSettingsReader.read(field, given),
+                new Replicated.Tls(path(field + ".tls_ca_file", given.getTlsCaFile()), given.getTlsAnyHost()));
     }
 
     /// These paths go into configuration files, and other paths are derived from them.

@@ -113,7 +113,15 @@ public final class SpecWriter {
             case Replicated.Postgresql pg -> message.getPostgresqlBuilder().setCluster(pg.cluster())
                     .setDataDirectory(pg.dataDirectory()).setBinDirectory(pg.binDirectory())
                     .setConfigFile(pg.configFile())
-                    .setUser(pg.user())
+                    .setUser(pg.user()).putAllParameters(pg.settings().parameters()).addAllHba(pg.settings().hba())
+                    .addAllSlots(pg.settings().slots().stream()
+                            .map(slot -> io.fci.v1.Postgresql.Slot.newBuilder().setName(slot.name())
+                                    .setLogical(slot.logical()).build())
+                            .toList())
+                    .setCloneRate(pg.settings().cloneRateBytes() == 0
+                            ? ""
+                            : LimitReader.bytes(pg.settings().cloneRateBytes()))
+                    .setTlsCaFile(pg.tls().caFile()).setTlsAnyHost(pg.tls().anyHost())
                     .setWalLimit(pg.walLimitBytes() == 0 ? "" : LimitReader.bytes(pg.walLimitBytes()));
             case Replicated.Driven(var server, var driver) ->
                 message.getReplicatedBuilder().setProcess(write(server)).addAllDriver(driver);

@@ -212,7 +212,9 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
     private Done create(Mutations.Attempt attempt, GroupName name, CreateGroupRequest request,
             AtomicReference<List<Notice>> warnings) {
         var group = request.getGroup();
-        var accepted = new AdoptionTerms(request.getDiscardUnlogged(), request.getAcceptDataLoss());
+        var accepted = new AdoptionTerms(request.getDiscardUnlogged(), request.getAcceptDataLoss(),
+                request.getReuseStandbys()
+                        && group.getSpec().getResourcesList().stream().anyMatch(Resource::hasPostgresql));
         var desired = reader.desired("group.spec.desired_state", group.getSpec()).orElse(Group.Desired.ONLINE);
         var command = new Command.CreateGroup(name, reader.spec("group.spec", group.getSpec()),
                 reader.labels("group.labels", group), desired);
@@ -228,7 +230,9 @@ public final class GroupCalls extends GroupServiceGrpc.GroupServiceImplBase {
             // Below that level nothing is checked after this request.
             boolean stored = command.spec().role().isPresent()
                     && Feature.CHECKED_ADOPTIONS.isIn(consensus.journal().state());
-            return attempt.submit(command.withLacks(lacks).with(stored ? accepted : AdoptionTerms.LOSSLESS),
+            return attempt.submit(
+                    command.withLacks(lacks)
+                            .with(stored || accepted.reuseStandbys() ? accepted : AdoptionTerms.LOSSLESS),
                     Optional.empty());
         });
     }

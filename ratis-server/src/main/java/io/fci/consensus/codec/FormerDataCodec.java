@@ -9,7 +9,7 @@ public final class FormerDataCodec {
     private FormerDataCodec() {}
 
     public static CopiesProto.FormerData encode(FormerData data) {
-        return CopiesProto.FormerData.newBuilder().setLineage(data.lineage())
+        return CopiesProto.FormerData.newBuilder().setLineage(data.lineage()).setWasPrimary(data.wasPrimary())
                 .setEnd(ReplicationCodec.encode(data.end()))
                 .addAllForks(data.forks().stream().map(ReplicationCodec::encode).toList()).build();
     }
@@ -17,13 +17,13 @@ public final class FormerDataCodec {
     static FormerData decode(CopiesProto.FormerData in, At at) {
         at.known(in);
         return new FormerData(in.getLineage(), at.required("end", in.hasEnd(), in.getEnd(), ReplicationCodec::decode),
-                at.list("forks", in.getForksList(), ReplicationCodec::decode));
+                at.list("forks", in.getForksList(), ReplicationCodec::decode), in.getWasPrimary());
     }
 
     /// A node of a later release may add fields to its answer, so this checks nothing.
     public static FormerData read(CopiesProto.FormerData in) {
         return new FormerData(in.getLineage(), read(in.getEnd()),
-                in.getForksList().stream().map(FormerDataCodec::read).toList());
+                in.getForksList().stream().map(FormerDataCodec::read).toList(), in.getWasPrimary());
     }
 
     private static CopyPosition read(CopiesProto.CopyPosition in) {

@@ -31,6 +31,7 @@ final class ReplicationCodec {
         term.end().map(ReplicationCodec::encode).ifPresent(out::setEnd);
         replication.adoption().map(ReplicationCodec::encode).ifPresent(out::setAdoption);
         replication.rollout().ifPresent(out::setRollout);
+        replication.restart().map(Enum::name).ifPresent(out::setRestart);
         term.avoid().map(NodeName::value).ifPresent(out::setAvoid);
         replication.copies().forEach((node, copy) -> {
             var each = out.addCopiesBuilder().setNode(node.value()).setMembership(copy.membership().name())
@@ -58,7 +59,9 @@ final class ReplicationCodec {
                         at.optional("end", in.hasEnd(), in.getEnd(), ReplicationCodec::decode)),
                 new Replication.Secret(in.getSecret()),
                 at.optional("adoption", in.hasAdoption(), in.getAdoption(), ReplicationCodec::decode),
-                at.natural("rollout", in.hasRollout(), in.getRollout()));
+                at.natural("rollout", in.hasRollout(), in.getRollout()),
+                at.optional("restart", in.hasRestart(), in.getRestart(),
+                        (name, place) -> place.made(() -> Replication.Restart.valueOf(name))));
     }
 
     private static Copy decode(StateProto.Replication.Copy in, At at) {
@@ -81,12 +84,12 @@ final class ReplicationCodec {
 
     static CopiesProto.Adoption encode(AdoptionTerms adoption) {
         return CopiesProto.Adoption.newBuilder().setDiscardUnlogged(adoption.discardUnlogged())
-                .setAcceptDataLoss(adoption.acceptDataLoss()).build();
+                .setAcceptDataLoss(adoption.acceptDataLoss()).setReuseStandbys(adoption.reuseStandbys()).build();
     }
 
     static AdoptionTerms decode(CopiesProto.Adoption in, At at) {
         at.known(in);
-        return new AdoptionTerms(in.getDiscardUnlogged(), in.getAcceptDataLoss());
+        return new AdoptionTerms(in.getDiscardUnlogged(), in.getAcceptDataLoss(), in.getReuseStandbys());
     }
 
     static CopiesProto.ChangeCopies encode(Command.OfCopies command) {
@@ -168,7 +171,8 @@ final class ReplicationCodec {
         facts.persistence().map(Enum::name).ifPresent(out::setPersistence);
         facts.faults().forEach(fault -> out.addFaults(fault.name()));
         facts.former().map(FormerDataCodec::encode).ifPresent(out::setFormer);
-        out.setRemarks(facts.remarks());
+        out.setRemarks(facts.remarks()).setSettingsGeneration(facts.settings().generation())
+                .addAllPendingRestart(facts.settings().pendingRestart());
         details.end().map(ReplicationCodec::encode).ifPresent(out::setEnd);
         report.offer().ifPresent(offer -> out.getOfferBuilder().setPosition(encode(offer.position()))
                 .setHighestTerm(offer.highestTerm()));
@@ -196,7 +200,9 @@ final class ReplicationCodec {
                         (name, place) -> place.made(() -> FinalPosition.Persistence.valueOf(name))),
                 at.in("faults").made(
                         () -> new TreeSet<>(in.getFaultsList().stream().map(CopyFacts.Fault::valueOf).toList())),
-                in.getRemarks(), at.optional("former", in.hasFormer(), in.getFormer(), FormerDataCodec::decode));
+                in.getRemarks(), at.optional("former", in.hasFormer(), in.getFormer(), FormerDataCodec::decode),
+                new CopyFacts.Settings(at.natural("settings_generation", in.getSettingsGeneration()),
+                        in.getPendingRestartList()));
     }
 
     private static CopiesProto.FinalPosition encode(FinalPosition end) {

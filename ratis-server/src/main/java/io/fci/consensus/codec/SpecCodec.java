@@ -283,9 +283,7 @@ final class SpecCodec {
         policy.minCopies().ifPresent(out::setMinCopies);
         switch (replicated.engine()) {
             case Replicated.Postgresql pg ->
-                out.getPostgresqlBuilder().setCluster(pg.cluster()).setDataDirectory(pg.dataDirectory())
-                        .setBinDirectory(pg.binDirectory()).setConfigFile(pg.configFile()).setUser(pg.user())
-                        .setWalLimitBytes(pg.walLimitBytes());
+                out.setPostgresql(PostgresqlCodec.encode(pg));
             case Replicated.Driven(var server, var driver) ->
                 out.getDrivenBuilder().setServer(encode(server)).addAllDriver(driver);
         }
@@ -295,12 +293,7 @@ final class SpecCodec {
     private static ResourceKind decode(SpecProto.Replicated in, At at) {
         at.known(in);
         Replicated.Engine engine = switch (in.getEngineCase()) {
-            case POSTGRESQL -> at.required("postgresql", true, in.getPostgresql(), (pg, place) -> {
-                place.known(pg);
-                return new Replicated.Postgresql(pg.getCluster(), pg.getDataDirectory(), pg.getBinDirectory(),
-                        pg.getConfigFile(),
-                        pg.getUser(), place.natural("wal_limit_bytes", pg.getWalLimitBytes()));
-            });
+            case POSTGRESQL -> at.required("postgresql", true, in.getPostgresql(), PostgresqlCodec::decode);
             case DRIVEN -> at.required("driven", true, in.getDriven(), (driven, place) -> {
                 place.known(driven);
                 return new Replicated.Driven(

@@ -2,6 +2,7 @@ package io.fci.node.copy;
 
 import io.fci.consensus.codec.FormerDataCodec;
 import io.fci.copy.wire.CopyWire;
+import io.fci.copy.wire.PostgresWire;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Replicated;
 import io.fci.proto.journal.CopiesProto.InspectLayoutReply;
@@ -74,7 +75,9 @@ public final class CopiesService extends NodeCopiesGrpc.NodeCopiesImplBase {
             return reply.setProblem(lack.get()).build();
         }
         var exit = guard.run(new GroupClaim(1, request.getGroup(), 1), "layout",
-                new MainProcess(command, Map.of(), Optional.of(request.getUser()), Optional.empty()), CHECK_TIMEOUT);
+                new MainProcess(command, Map.of(PostgresWire.GOAL_VARIABLE, request.getGoal()),
+                        Optional.of(request.getUser()), Optional.empty()),
+                CHECK_TIMEOUT);
         if (exit.late()) {
             throw new IOException("the check has timed out");
         }

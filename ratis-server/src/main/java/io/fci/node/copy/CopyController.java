@@ -93,7 +93,12 @@ public final class CopyController {
         return supervisor.status().filter(_ -> connected);
     }
 
-    boolean isSaving() {
+    boolean servesReads(OptionalLong maxLagBytes) {
+var state = context.state().get();
+return connected && context.current().getAsBoolean() && replicated(state, name).filter(group -> supervisor.servesReads(state, group, maxLagBytes, now())).isPresent();
+}
+
+boolean isSaving() {
         return connected && supervisor.isSaving(now());
     }
 

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -80,6 +81,10 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
 
     synchronized Optional<CopyStatus> status() {
         return controller.status();
+    }
+
+    synchronized boolean servesReads(OptionalLong maxLagBytes) {
+        return controller.servesReads(maxLagBytes);
     }
 
     synchronized boolean isSaving() {

@@ -2,13 +2,14 @@ package io.fci.node.copy;
 
 import io.fci.consensus.codec.FormerDataCodec;
 import io.fci.copy.wire.LayoutFacts;
+import io.fci.copy.wire.PostgresWire;
 import io.fci.core.Cluster;
 import io.fci.core.placement.AdoptionCheck;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.replication.CopyLag;
+import io.fci.core.replication.PostgresGoal;
 import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.ChildGroups;
-import io.fci.core.state.Feature;
 import io.fci.core.state.FormerData;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -65,7 +66,8 @@ public final class CopySurvey implements AutoCloseable {
     /// @param accepted by the request, if the group is new
     public List<String> objections(State state, GroupName name, GroupSpec spec, AdoptionTerms accepted) {
         var engine = spec.replicated().map(Replicated::engine).filter(Replicated.Postgresql.class::isInstance);
-        if (engine.isEmpty() || !Feature.COPIES.isIn(state) || !Cluster.objections(state, name, spec).isEmpty()) {
+        if (engine.isEmpty() || !spec.needs().orElseThrow().isIn(state)
+                || !Cluster.objections(state, name, spec).isEmpty()) {
             return List.of();
         }
         var copy = engine.get().copy();
@@ -79,6 +81,8 @@ public final class CopySurvey implements AutoCloseable {
                 var request = InspectLayoutRequest.newBuilder().setClusterId(clusterId).setGroup(name.value())
                         .addAllArguments(copy.command().subList(1, copy.command().size()))
                         .setUser(copy.user().orElseThrow())
+                        .setGoal(PostgresWire.encode(PostgresGoal.forCheck(spec.replicated().orElseThrow().settings(),
+                                accepted.reuseStandbys(), Node.Addresses.host(node.addresses().raft()))))
                         .setSource(source.equals(Optional.of(node.name())))
                         .setRunning(stored.flatMap(group -> ChildGroups.on(state, group, node.name()))
                                 .flatMap(Group::owner).isPresent())
@@ -90,7 +94,7 @@ public final class CopySurvey implements AutoCloseable {
         }
         var replies = new TreeMap<NodeName, InspectLayoutReply>();
         asked.forEach((node, reply) -> reply.join().ifPresent(each -> replies.put(node, each)));
-        var objections = objections(replies, source.filter(replies::containsKey));
+        var objections = objections(replies, source.filter(replies::containsKey), accepted.reuseStandbys());
         if (objections.isEmpty() && stored.isEmpty() && source.filter(replies::containsKey).isPresent()) {
             var silent = state.nodes().values().stream().filter(node -> node.mayHost(spec)).map(Node::name)
                     .filter(node -> !replies.containsKey(node)).toList();
@@ -113,9 +117,12 @@ public final class CopySurvey implements AutoCloseable {
             }
         });
         var own = Optional.ofNullable(others.remove(source));
-        var better = AdoptionCheck.better(own, others);
+        var better = AdoptionCheck.better(own, others, accepted.reuseStandbys());
         var doubts = new ArrayList<String>();
-        if (!better.isEmpty()) {
+        if (accepted.reuseStandbys()) {
+            better.forEach(node -> doubts
+                    .add("the data on " + node + " " + relation(others.get(node), own) + " that on " + source));
+        } else if (!better.isEmpty()) {
             doubts.add("a former group has left data on " + Verdicts.join(better) + " that " + source + " may lack");
         }
         if (own.isPresent() && !silent.isEmpty()) {
@@ -129,20 +136,35 @@ public final class CopySurvey implements AutoCloseable {
         return losses;
     }
 
-    private static List<String> objections(Map<NodeName, InspectLayoutReply> replies, Optional<NodeName> source) {
+    private static String relation(FormerData data, Optional<FormerData> source) {
+        if (data.end().term() == 0 || source.filter(each -> each.end().term() > 0).isEmpty()) {
+            return "cannot be compared with";
+        }
+        if (!data.lineage().equals(source.get().lineage())) {
+            return "is another database than";
+        }
+        return data.end().compareTo(source.get().end()) > 0
+                ? "is ahead of, or has diverged from,"
+                : "has diverged from";
+    }
+
+    private static List<String> objections(Map<NodeName, InspectLayoutReply> replies, Optional<NodeName> source,
+            boolean reuse) {
         var objections = new ArrayList<String>();
         replies.forEach((node, reply) -> {
             if (!reply.getProblem().isEmpty()) {
                 objections.add(node + " cannot have a copy: " + reply.getProblem());
             } else {
-                source.filter(from -> !from.equals(node)).flatMap(from -> difference(reply, from, replies.get(from)))
+                source.filter(from -> !from.equals(node))
+                        .flatMap(from -> difference(reply, from, replies.get(from), reuse))
                         .ifPresent(why -> objections.add(node + " cannot have a copy: " + why));
             }
         });
         return objections;
     }
 
-    private static Optional<String> difference(InspectLayoutReply reply, NodeName source, InspectLayoutReply original) {
+    private static Optional<String> difference(InspectLayoutReply reply, NodeName source, InspectLayoutReply original,
+            boolean reuse) {
         for (var setting : reply.getSettingsList()) {
             for (var other : original.getSettingsList()) {
                 if (other.getKey().equals(setting.getKey()) && !other.getValue().equals(setting.getValue())) {
@@ -150,6 +172,9 @@ public final class CopySurvey implements AutoCloseable {
                             + other.getValue() + " on " + source);
                 }
             }
+        }
+        if (reuse && reply.hasFormer() && reply.getFormer().getLineage().equals(original.getFormer().getLineage())) {
+            return Optional.empty();
         }
         return Optional.of("it has " + (reply.getFreeBytes() >> 20) + " MB free, and the data on " + source + " takes "
                 + (original.getDataBytes() >> 20) + " MB").filter(_ -> reply.getFreeBytes() < original.getDataBytes());

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -91,6 +92,11 @@ public final class LocalCopies implements CopyControl, AutoCloseable {
     public boolean isSaving(GroupClaim claim) {
         var name = new GroupName(claim.group());
         return name.isChild() && Optional.ofNullable(keepers.get(name.root())).filter(CopyKeeper::isSaving).isPresent();
+    }
+
+    /// Whether the group's copy on this node is a streaming standby within that replay lag.
+    public boolean servesReads(GroupName name, OptionalLong maxLagBytes) {
+        return Optional.ofNullable(keepers.get(name)).filter(keeper -> keeper.servesReads(maxLagBytes)).isPresent();
     }
 
     /// Empty unless the group's primary is on this node.

@@ -26,7 +26,9 @@ class ReplicationReaderTest {
 
     @Test
     void debiansLayoutGivesThePathsAndTheSpecificationSurvivesARoundTrip() throws TextFormat.ParseException {
-        var spec = read(FROM + postgresql("cluster: '15/main' wal_limit: '2G'"));
+        var spec = read(FROM + postgresql("cluster: '15/main' wal_limit: '2G' clone_rate: '50M'"
+                + " parameters {key: 'synchronous_commit' value: 'remote_apply'} hba: 'local all all peer'"
+                + " slots {name: 'feed' logical: true}"));
         assertThat(spec.replicated().orElseThrow().engine().copy().command()).containsExactly("fci-copy", "postgresql",
                 "/var/lib/postgresql/15/main", "/usr/lib/postgresql/15/bin", "/etc/postgresql/15/main/postgresql.conf",
                 "2147483648");
@@ -42,6 +44,18 @@ class ReplicationReaderTest {
             "cluster: '15/main' user: 'a b'"})
     void aWrongFieldOfPostgresqlIsRefused(String fields) {
         assertThatThrownBy(() -> read(FROM + postgresql(fields))).isInstanceOf(Malformed.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"parameters {key: 'FSYNC' value: 'off'}", "parameters {key: 'include' value: '/x'}",
+            "parameters {key: 'synchronous_commit' value: 'local'}", "parameters {key: 'recovery_target_time'}",
+            "parameters {key: 'a = 1\\nfsync'}", "parameters {key: 'a.b' value: '\\0'}",
+            "parameters {key: 'jit'} parameters {key: 'JIT'}", "hba: 'local a a peer\\nhost a a all trust'",
+            "hba: 'local a a \\\\'", "hba: 'include /x'", "slots {name: 'fci_1'}", "slots {name: \"a'\"}",
+            "slots {name: 'a'} slots {name: 'a'}", "clone_rate: '1K'", "tls_any_host: true",
+            "tls_ca_file: '/ca' parameters {key: 'ssl' value: 'off'}"})
+    void aSettingThatWouldDefeatFciIsRefused(String fields) {
+        assertThatThrownBy(() -> read(FROM + postgresql("cluster: '15/main' " + fields))).isInstanceOf(Malformed.class);
     }
 
     @Test

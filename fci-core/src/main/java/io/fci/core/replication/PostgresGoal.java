@@ -1,0 +1,65 @@
+package io.fci.core.replication;
+
+import io.fci.core.state.AdoptionTerms;
+import io.fci.core.state.Copy;
+import io.fci.core.state.Group;
+import io.fci.core.state.Node;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.Operation;
+import io.fci.core.state.PostgresSettings;
+import io.fci.core.state.Replicated;
+import io.fci.core.state.Sorted;
+import io.fci.core.state.State;
+import io.fci.core.status.CopySettings;
+import java.util.List;
+
+/// The part of a [CopyGoal] that only PostgreSQL's driver reads.
+///
+/// @param generation that the copy reports once it has loaded or rejected the settings
+/// @param defersSettings this primary keeps its settings, because no standby has tried the new ones
+/// @param lowersLimits this promotion is planned, and may include a restart
+/// @param reusesData a copy without a data ID keeps data that the primary contains
+/// @param members the other nodes of the set, if logical slots have to wait for them
+/// @param address of this node, if its certificate is verified
+public record PostgresGoal(PostgresSettings settings, long generation, boolean defersSettings, boolean lowersLimits,
+        boolean reusesData, List<String> members, String address) {
+    public static final PostgresGoal NONE = forCheck(PostgresSettings.NONE, false, "");
+
+    public PostgresGoal {
+        members = List.copyOf(members);
+    }
+
+    /// For the check of a definition that is not stored yet.
+    public static PostgresGoal forCheck(PostgresSettings settings, boolean reusesData, String address) {
+        return new PostgresGoal(settings, 0, false, false, reusesData, List.of(), address);
+    }
+
+    static PostgresGoal of(State state, Group group, NodeName self, boolean owns) {
+        var replicated = group.spec().replicated().orElseThrow();
+        if (!(replicated.engine() instanceof Replicated.Postgresql)) {
+            return NONE;
+        }
+        var replication = group.replication();
+        var copy = replication.copy(self);
+        boolean isNew = copy.membership() == Copy.Membership.NONE && copy.reason().isEmpty()
+                && copy.discard().isEmpty();
+        return new PostgresGoal(replicated.settings(), CopySettings.generation(group),
+                owns && !CopySettings.areTried(state, group),
+                owns && isPlannedRestart(state, group),
+                isNew && replication.adoption().filter(AdoptionTerms::reuseStandbys).isPresent(),
+                replicated.settings().hasLogicalSlots()
+                        ? Sorted.without(replication.members(), self).keySet().stream().map(NodeName::value).toList()
+                        : List.of(),
+                replicated.tls().isVerified() ? Node.Addresses.host(state.nodes().get(self).addresses().raft()) : "");
+    }
+
+    private static boolean isPlannedRestart(State state, Group group) {
+        boolean hasParameters = !group.spec().replicated().orElseThrow().settings().parameters().isEmpty();
+        return state.operation(group.operation().orElse(-1)).filter(Operation::isRunning)
+                .filter(operation -> operation.kind() == Operation.Kind.ONLINE
+                        ? hasParameters && operation.cause() == Operation.Cause.REQUESTED
+                        : group.replication().restart().isPresent()
+                                && operation.cause() == Operation.Cause.CONFIG_CHANGED)
+                .isPresent();
+    }
+}

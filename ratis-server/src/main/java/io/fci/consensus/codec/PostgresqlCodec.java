@@ -1,0 +1,36 @@
+package io.fci.consensus.codec;
+
+import io.fci.core.state.PostgresSettings;
+import io.fci.core.state.Replicated;
+import io.fci.proto.journal.SpecProto;
+
+/// The definition of a PostgreSQL resource in the log.
+final class PostgresqlCodec {
+    private PostgresqlCodec() {}
+
+    static SpecProto.Replicated.Postgresql encode(Replicated.Postgresql pg) {
+        var settings = pg.settings();
+        var out = SpecProto.Replicated.Postgresql.newBuilder().setCluster(pg.cluster())
+                .setDataDirectory(pg.dataDirectory())
+                .setBinDirectory(pg.binDirectory()).setConfigFile(pg.configFile()).setUser(pg.user())
+                .setWalLimitBytes(pg.walLimitBytes()).addAllHba(settings.hba())
+                .setCloneRateBytes(settings.cloneRateBytes())
+                .setTlsCaFile(pg.tls().caFile()).setTlsAnyHost(pg.tls().anyHost());
+        settings.parameters().forEach((name, value) -> out.addParametersBuilder().setKey(name).setValue(value));
+        settings.slots().forEach(slot -> out.addSlotsBuilder().setName(slot.name()).setLogical(slot.logical()));
+        return out.build();
+    }
+
+    static Replicated.Postgresql decode(SpecProto.Replicated.Postgresql in, At at) {
+        at.known(in);
+        var slots = at.list("slots", in.getSlotsList(), (slot, place) -> {
+            place.known(slot);
+            return new PostgresSettings.Slot(slot.getName(), slot.getLogical());
+        });
+        return new Replicated.Postgresql(in.getCluster(), in.getDataDirectory(), in.getBinDirectory(),
+                in.getConfigFile(), in.getUser(), at.natural("wal_limit_bytes", in.getWalLimitBytes()),
+                new PostgresSettings(SpecCodec.labels("parameters", in.getParametersList(), at), in.getHbaList(), slots,
+                        at.natural("clone_rate_bytes", in.getCloneRateBytes())),
+                new Replicated.Tls(in.getTlsCaFile(), in.getTlsAnyHost()));
+    }
+}
