@@ -34,9 +34,11 @@ import io.fci.cli.command.RecoverCommand;
 import io.fci.cli.command.RenameCommand;
 import io.fci.cli.command.ReportCommand;
 import io.fci.cli.command.ResourceCommand;
+import io.fci.cli.command.RestartCommand;
 import io.fci.cli.command.ResumeCommand;
 import io.fci.cli.command.RolesCommand;
 import io.fci.cli.command.SchemaCommand;
+import io.fci.cli.command.SetCommand;
 import io.fci.cli.command.SettingsCommand;
 import io.fci.cli.command.SimulateCommand;
 import io.fci.cli.command.StatusCommand;
@@ -70,10 +72,12 @@ enum CommandGroup {
             case INSPECT -> List.of(StatusCommand.class, DashboardCommand.class, GetCommand.class,
                     ExplainCommand.class, HistoryCommand.class,
                     LogsCommand.class, SimulateCommand.class, NetworkCommand.class);
-            case DEFINE -> List.of(CreateCommand.class, ValidateGroupCommand.class, UpdateCommand.class,
-                    RenameCommand.class, DeleteCommand.class, ApplyCommand.class, DiffCommand.class,
-                    ExportCommand.class);
-            case CONTROL -> List.of(OnlineCommand.class, OfflineCommand.class, MoveCommand.class, ResourceCommand.class,
+            case DEFINE ->
+                List.of(CreateCommand.class, ValidateGroupCommand.class, UpdateCommand.class, SetCommand.class,
+                        RenameCommand.class, DeleteCommand.class, ApplyCommand.class, DiffCommand.class,
+                        ExportCommand.class);
+            case CONTROL -> List.of(OnlineCommand.class, OfflineCommand.class, MoveCommand.class, RestartCommand.class,
+                    ResourceCommand.class,
                     ClearCommand.class, MaintenanceCommand.class, LockCommand.On.class,
                     LockCommand.Off.class);
             case SETUP -> List.of(InitCommand.class, TokenCommand.class, JoinCommand.class, MigrateCommand.class,

@@ -33,7 +33,7 @@ final class SensitiveFields {
             case List<?> words when (field.endsWith("command") || field.equals("driver")) && words.size() > 1 ->
                 List.of(words.getFirst(), HIDDEN);
             case List<?> list -> list.stream().map(each -> hidden(field, each)).toList();
-            case String _ when isSensitiveMap(field) || field.equals("options") -> HIDDEN;
+            case String _ when isSensitiveMap(field) || field.equals("options") || field.equals("hba") -> HIDDEN;
             case String path when field.equals("path") -> path.replaceFirst("\\?.*", "?" + HIDDEN);
             default -> value;
         };

@@ -3,7 +3,7 @@ package io.fci.cli.option;
 import io.fci.v1.CreateGroupRequest;
 import picocli.CommandLine.Option;
 
-/// The losses that the creation of a group with replicated data may cause. They are never stored in its definition.
+/// How a new group adopts replicated data. These options are never stored in its definition.
 public final class AdoptionOptions {
     @Option(names = "--discard-unlogged", description = "Let a new group adopt a PostgreSQL database although that"
             + " empties its unlogged tables.")
@@ -13,7 +13,12 @@ public final class AdoptionOptions {
             + " host may have newer data from a former group, as after a restore.")
     private boolean acceptDataLoss;
 
+    @Option(names = "--reuse-standbys", description = "Let a new PostgreSQL group keep the stopped standbys on its"
+            + " other hosts, such as those of Patroni, instead of cloning them.")
+    private boolean reuseStandbys;
+
     public CreateGroupRequest.Builder addTo(CreateGroupRequest.Builder request) {
-        return request.setDiscardUnlogged(discardUnlogged).setAcceptDataLoss(acceptDataLoss);
+        return request.setDiscardUnlogged(discardUnlogged).setAcceptDataLoss(acceptDataLoss)
+                .setReuseStandbys(reuseStandbys);
     }
 }

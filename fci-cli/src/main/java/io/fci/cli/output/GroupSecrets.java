@@ -114,6 +114,9 @@ public final class GroupSecrets {
             // Agents that mount take their options under that name.
             resource.getOcf().getParametersMap().forEach((name, value) -> resource.getOcfBuilder().putParameters(name,
                     name.equals("options") ? options(value, change) : change.apply(name, value)));
+        } else if (resource.hasPostgresql()) {
+            resource.getPostgresql().getParametersMap().forEach(
+                    (name, value) -> resource.getPostgresqlBuilder().putParameters(name, change.apply(name, value)));
         } else if (resource.hasCustom()) {
             resource.getCustom().getParametersMap().forEach(
                     (name, value) -> resource.getCustomBuilder().putParameters(name, change.apply(name, value)));

@@ -1,0 +1,56 @@
+package io.fci.cli.command;
+
+import io.fci.cli.option.OperationOptions;
+import io.fci.cli.output.ExitCode;
+import io.fci.cli.output.OperationResult;
+import io.fci.cli.output.SettingsProgress;
+import io.fci.cli.output.ShortNames;
+import io.fci.cli.output.Terminal;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/// `fci restart`.
+@Command(name = "restart", mixinStandardHelpOptions = true, description = {
+        "Restart the copies of replicated data in turn.",
+        "The standbys come first, and then the group switches over. It stops at the first copy that does not start"
+                + " with the group's settings."}, footer = {
+                        "  fci restart db"})
+public final class RestartCommand implements Callable<Integer> {
+    private final Terminal terminal;
+
+    @Mixin
+    private OperationOptions options;
+
+    @Parameters(paramLabel = "GROUP", description = "Name of the group.")
+    private String name;
+
+    RestartCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() {
+        try (var client = options.open()) {
+            var group = client.groups().get(name);
+            var shown = ShortNames.of(group.getName());
+            var role = group.getSpec().getResourcesList().stream()
+                    .filter(each -> each.hasPostgresql() || each.hasReplicated()).findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("group '" + shown
+                            + "' has no replicated data; use 'fci resource restart " + shown + "/RESOURCE'"));
+            var handle = client.resources().restart(group.getName() + "/resources/" + role.getId(), options.requestId(),
+                    options.dryRun());
+            if (options.dryRun()) {
+                terminal.line("The request is valid. Nothing was changed.");
+                return ExitCode.OK.number();
+            }
+            handle.ifPresent(operation -> OperationResult.show(options.follow(client, operation, terminal), terminal,
+                    options.format(), () -> terminal.mark(true) + "the copies of " + shown + " were restarted."));
+            if (options.waits()) {
+                new SettingsProgress(client.groups().get(name)).notes().forEach(terminal::note);
+            }
+        }
+        return ExitCode.OK.number();
+    }
+}
