@@ -48,6 +48,9 @@ nav:
   - Guides:
       - Replace keepalived: guide-keepalived.md
       - PostgreSQL on plain machines: guide-replicated-postgresql.md
+      - Leave Patroni: guide-patroni.md
+      - Replicated PostgreSQL: postgresql.md
+      - PostgreSQL procedures: postgresql-procedures.md
       - PostgreSQL on shared storage: guide-postgresql.md
       - A container: guide-container.md
       - An NFS server: guide-nfs.md

@@ -34,7 +34,7 @@ need_suites() {
     mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs mkfs.btrfs:btrfs-progs losetup:mount fuser:psmisc modprobe:kmod \
     mmdebstrap:mmdebstrap strace:strace bindfs:bindfs chromium:chromium chromedriver:chromium-driver \
     dnsmasq:dnsmasq-base unbound:unbound ansible-playbook:ansible-core bird:bird2 haproxy:haproxy \
-    mkdocs:mkdocs || return
+    mkdocs:mkdocs pgbackrest:pgbackrest pgbouncer:pgbouncer || return
   need_prometheus && need_databases
 }
 
@@ -66,7 +66,20 @@ need_prometheus() {
 }
 
 need_full_suites() {
-  need dnsperf:dnsperf faketime:faketime pgbackrest:pgbackrest
+  need dnsperf:dnsperf faketime:faketime patroni:patroni etcd:etcd-server vip-manager:vip-manager || return
+  [ -d /usr/lib/python3/dist-packages/etcd ] || need none:python3-etcd || return
+  need_newer_postgres
+}
+
+# For logical slots and the major upgrade. Debian 12 has only version 15.
+need_newer_postgres() {
+  local prefix=${FCI_TEST_PG17:-/var/cache/fci-postgresql-17}
+  [ ! -x "$prefix/bin/postgres" ] || return 0
+  if ! command -v micromamba > /dev/null; then
+    echo "${0##*/}: two tests need PostgreSQL 17; set FCI_TEST_PG17 to its prefix, or install micromamba" >&2
+    return 0
+  fi
+  micromamba create -q -y -p "$prefix" -c conda-forge postgresql=17 && chmod -R a+rX "$prefix"
 }
 
 # Fills the cache of test machines. Only the full suites use the newer versions of systemd.

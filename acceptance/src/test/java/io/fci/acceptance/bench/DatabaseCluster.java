@@ -24,7 +24,9 @@ record DatabaseCluster(Testbed testbed, BiConsumer<String, String> switchOver, B
         Machine.run("scripts/three-nodes", "postgres");
         // Patroni's cluster has no TLS either.
         testbed.nodes().forEach(node -> testbed
-                .on(node, "sh", "-ec", "cd /etc/postgresql/*/main; echo \"$0\" > conf.d/bench.conf", "ssl = off\n" + settings).orFail());
+                .on(node, "sh", "-ec", "cd /etc/postgresql/*/main; echo \"$0\" > conf.d/bench.conf",
+                        "ssl = off\n" + settings)
+                .orFail());
         var version = testbed.on("n1", "ls", "/etc/postgresql").orFail().out().strip();
         cluster.client.groups().create(FailoverInstance.named("db").address(ADDRESS + "/16").postgresql(
                 Postgresql.newBuilder().setCluster(version + "/main").build(),

@@ -30,7 +30,7 @@ final class PostgresBench implements Runnable {
     private static final String RESTARTS = "servers restarted or promoted by that partition";
     private static final String COMMITS = "commits per second";
     private static final String BUSY = "busy";
-private static final String LEDGER = "scripts/lib/pg_ledger.py";
+    private static final String LEDGER = "scripts/lib/pg_ledger.py";
     private static final Duration REST = Duration.ofSeconds(1);
     private static final int ROWS_AFTER = 50;
     private static final List<String> PGBENCH = List.of("pgbench", "-h", DatabaseCluster.ADDRESS, "-U", "postgres");
@@ -40,13 +40,13 @@ private static final String LEDGER = "scripts/lib/pg_ledger.py";
     private final List<String> loads;
     private final List<String> parts;
     private final int runs;
-private final int busyRuns;
+    private final int busyRuns;
     private final Path rows = Testbed.DIRECTORY.resolveSibling("rows");
 
     PostgresBench(Options options) {
         systems = options.someOf("--only", "fci", "patroni");
         loads = options.someOf("--load", "idle", "pgbench", BUSY);
-busyRuns = options.number("--runs", 5);
+        busyRuns = options.number("--runs", 5);
         parts = options.someOf("--measure", "faults", "commits");
         runs = options.number("--runs", 10);
     }
@@ -54,45 +54,47 @@ busyRuns = options.number("--runs", 5);
     @Override
     public void run() {
         if (!loads.equals(List.of(BUSY))) {
-compare("", work -> Testbed.withPeer("patroni", work), this::measure);
-}
-if (loads.contains(BUSY)) {
-compare(LargeDatabase.SETTINGS, Testbed::withLargePatroni, this::measureBusy);
-}
-System.out.println(results.table(List.of(new Results.Ratio(FCI, PATRONI))));
+            compare("", work -> Testbed.withPeer("patroni", work), this::measure);
+        }
+        if (loads.contains(BUSY)) {
+            compare(LargeDatabase.SETTINGS, Testbed::withLargePatroni, this::measureBusy);
+        }
+        System.out.println(results.table(List.of(new Results.Ratio(FCI, PATRONI))));
         System.out.println(targets().table());
         System.out.println(
                 "A time is the longest gap between the acknowledged rows of a client that inserts one every 5 ms"
                         + " through the"
                         + " address.\nThe load is pgbench with two clients at scale 5. The busy database has"
-+ " 1 GB, 2 GB of used buffers, and 200 connections with 1,000 transactions a second."
-+ " Commits wait for both"
+                        + " 1 GB, 2 GB of used buffers, and 200 connections with 1,000 transactions a second."
+                        + " Commits wait for both"
                         + " standbys in both systems.\n"
                         + Machine.version("patroni")
                         + " has ttl 20, loop_wait 1 and retry_timeout 3, and vip-manager polls every 100 ms.");
     }
 
-    private void compare(String settings, Consumer<Consumer<Testbed>> withPatroni, BiConsumer<String, DatabaseCluster> measure) {
-if (systems.contains("fci")) {
-Testbed.withFci(3, "lan", testbed -> {
-try (var cluster = new FciCluster(testbed)) {
-measure.accept(FCI, DatabaseCluster.of(cluster, settings));
-}
-});
-}
-if (systems.contains("patroni")) {
-withPatroni.accept(testbed -> measure.accept(PATRONI, DatabaseCluster.ofPatroni(testbed)));
-}
-}
+    private void compare(String settings, Consumer<Consumer<Testbed>> withPatroni,
+            BiConsumer<String, DatabaseCluster> measure) {
+        if (systems.contains("fci")) {
+            Testbed.withFci(3, "lan", testbed -> {
+                try (var cluster = new FciCluster(testbed)) {
+                    measure.accept(FCI, DatabaseCluster.of(cluster, settings));
+                }
+            });
+        }
+        if (systems.contains("patroni")) {
+            withPatroni.accept(testbed -> measure.accept(PATRONI, DatabaseCluster.ofPatroni(testbed)));
+        }
+    }
 
-private List<String> smallLoads() {
-return loads.stream().filter(load -> !load.equals(BUSY)).toList();
-}
+    private List<String> smallLoads() {
+        return loads.stream().filter(load -> !load.equals(BUSY)).toList();
+    }
 
-private Targets targets() {
-var targets = new Targets(results);
-targets.ratioAtMost("busy: " + HOST_LOST + ", against Patroni", new Cell("busy: " + HOST_LOST, FCI), new Cell("busy: " + HOST_LOST, PATRONI), 0.1);
-for (var load : smallLoads()) {
+    private Targets targets() {
+        var targets = new Targets(results);
+        targets.ratioAtMost("busy: " + HOST_LOST + ", against Patroni", new Cell("busy: " + HOST_LOST, FCI),
+                new Cell("busy: " + HOST_LOST, PATRONI), 0.1);
+        for (var load : smallLoads()) {
             Map.of(HOST_LOST, 0.1, SWITCHOVER, 0.25, STANDBY_LOST, 1.0).forEach((measure, ratio) -> targets.ratioAtMost(
                     load + ": " + measure + ", against Patroni", new Cell(load + ": " + measure, FCI),
                     new Cell(load + ": " + measure, PATRONI), ratio));
@@ -135,32 +137,33 @@ for (var load : smallLoads()) {
             writer.end();
         }
         countLostRows(subject, "");
-}
+    }
 
-private void measureBusy(String subject, DatabaseCluster cluster) {
-var database = new BusyDatabase(cluster);
-var testbed = cluster.testbed();
-if (parts.contains("faults")) {
-Machine.write(rows, "");
-try (var writer = Tool.start(List.of(LEDGER, "write", DatabaseCluster.ADDRESS, rows.toString()))) {
-for (int run = 0; run < busyRuns; run++) {
-database.underLoad(primary -> results.add("busy: " + SWITCHOVER, subject, gap(() -> cluster.switchOver().accept(primary, testbed.nodeAfter(primary)))));
-database.underLoad(primary -> {
-results.add("busy: " + HOST_LOST, subject, gap(() -> testbed.crash(primary)));
-testbed.boot(primary);
-});
-}
-writer.end();
-}
-countLostRows(subject, "busy: ");
-}
-for (int run = 0; run < busyRuns && parts.contains("commits"); run++) {
-results.add("busy: " + COMMITS, subject, database.commitsPerSecond());
-}
-}
+    private void measureBusy(String subject, DatabaseCluster cluster) {
+        var database = new BusyDatabase(cluster);
+        var testbed = cluster.testbed();
+        if (parts.contains("faults")) {
+            Machine.write(rows, "");
+            try (var writer = Tool.start(List.of(LEDGER, "write", DatabaseCluster.ADDRESS, rows.toString()))) {
+                for (int run = 0; run < busyRuns; run++) {
+                    database.underLoad(primary -> results.add("busy: " + SWITCHOVER, subject,
+                            gap(() -> cluster.switchOver().accept(primary, testbed.nodeAfter(primary)))));
+                    database.underLoad(primary -> {
+                        results.add("busy: " + HOST_LOST, subject, gap(() -> testbed.crash(primary)));
+                        testbed.boot(primary);
+                    });
+                }
+                writer.end();
+            }
+            countLostRows(subject, "busy: ");
+        }
+        for (int run = 0; run < busyRuns && parts.contains("commits"); run++) {
+            results.add("busy: " + COMMITS, subject, database.commitsPerSecond());
+        }
+    }
 
-private void countLostRows(String subject, String load) {
-var checked = Machine.attempt(List.of(LEDGER, "check", DatabaseCluster.ADDRESS, rows.toString())).out();
+    private void countLostRows(String subject, String load) {
+        var checked = Machine.attempt(List.of(LEDGER, "check", DatabaseCluster.ADDRESS, rows.toString())).out();
         results.add(load + "acknowledged rows lost", subject,
                 Long.parseLong(checked.replaceAll("(?s).*; ([0-9]+) of .*", "$1")));
     }

@@ -6,43 +6,77 @@ import io.fci.acceptance.Tool;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /// A volume for data on each host of a lab, and its faults.
 final class DataVolumes {
     static final String HOME = "/var/lib/postgresql";
 
+    static final String WAL = "/srv/wal";
+    static final String TABLESPACE = "/srv/space";
+
     private final Lab lab;
+    /// The mount point of each disk image.
+    private final Map<String, String> disks = new TreeMap<>(Map.of("disk", HOME));
 
     DataVolumes(Lab lab) {
         this.lab = lab;
         lab.threeNodes("postgres", "--disk", "3G");
     }
 
+    /// Gives each host the disks [#WAL] and [#TABLESPACE].
+    void addDisks() {
+        atEachBoot("mount -t tmpfs -o mode=755 tmpfs /srv");
+        Map.of("wal", WAL, "space", TABLESPACE).forEach((image, point) -> {
+            disks.put(image, point);
+            atEachBoot("""
+                    image=$own/%s point=%s
+                    [ -e $image ] || { truncate -s 3G $image; mkfs.ext4 -qF $image; }
+                    for _ in $(seq 100); do [ -n "$(losetup --associated $image)" ] || break; sleep 0.1; done
+                    mkdir $point
+                    mount -o loop $image $point
+                    chown postgres: $point
+                    """.formatted(image, point));
+        });
+    }
+
+    /// Also runs it now, on every host. `$own` is a directory for that host's files.
+    void atEachBoot(String script) {
+        for (var node : lab.plan.nodes()) {
+            lab.onNode(node, "sh", "-ec", "printf '%s\\n' \"$1\" >> \"$0\"; eval \"$1\"",
+                    lab.nodeFile(node).resolveSibling("mounts.sh").toString(),
+                    "own=" + Lab.directory().resolve("postgres").resolve(node) + "\n" + script).orFail();
+        }
+    }
+
     /// All at the same moment, and with everything that they have not flushed.
     void cutPower(List<String> nodes) {
         nodes.forEach(lab::pause);
         for (var node : nodes) {
-            if (lab.plan.nodes().contains(node)) {
+            for (var image : lab.plan.nodes().contains(node) ? disks.keySet() : Set.<String>of()) {
                 var own = Lab.directory().resolve("postgres").resolve(node);
                 Shell.run(Map.of(), GroupCopies.LIMIT,
-                        List.of("sh", "-ec", "\"$0\" \"$1\" /proc/$(cat \"$2\")/root" + HOME
+                        List.of("sh", "-ec", "\"$0\" \"$1\" /proc/$(cat \"$2\")/root" + disks.get(image)
                                 + " \"$(losetup --noheadings --output NAME --associated \"$3\")\"", Tool.python(),
                                 lab.bring("lose_writes.py").toString(),
                                 Lab.directory().resolve("nodes/" + node + "/init.pid").toString(),
-                                own.resolve("disk").toString()))
+                                own.resolve(image).toString()))
                         .orFail();
             }
             lab.kill(node);
         }
     }
 
-    /// Gives a node that is off a new disk, which has only this directory.
+    /// Gives a node that is off new disks, which have only this directory.
     void wipe(String node, Path directory) {
         var own = Lab.directory().resolve("postgres").resolve(node);
         Shell.run(Map.of(), GroupCopies.LIMIT,
-                List.of("sh", "-ec", "cd \"$0\"; rm disk; truncate -s 3G disk; install -d -o postgres \"empty/$1\";"
-                        + " mkfs.ext4 -qF -d empty disk", own.toString(),
+                List.of("sh", "-ec",
+                        "cd \"$0\"; rm -f disk wal space; truncate -s 3G disk; install -d -o postgres \"empty/$1\";"
+                                + " mkfs.ext4 -qF -d empty disk",
+                        own.toString(),
                         Path.of(HOME).relativize(directory).toString()))
                 .orFail();
     }

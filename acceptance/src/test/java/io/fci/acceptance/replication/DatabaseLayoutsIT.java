@@ -48,12 +48,13 @@ class DatabaseLayoutsIT {
         var data = db.data;
         var etc = "/etc/postgresql/" + db.version + "/main/";
         assertRefused("n1", "ln -s /tmp " + data + "/pg_tblspc/16400", "rm " + data + "/pg_tblspc/16400",
-                "tablespaces");
-        assertRefused("n1", "mv " + data + "/pg_wal " + data + ".wal; ln -s " + data + ".wal " + data + "/pg_wal",
-                "rm " + data + "/pg_wal; mv " + data + ".wal " + data + "/pg_wal", "symbolic link");
+                "lacks the database's tablespace");
+        assertRefused("n1", "mv " + data + "/pg_wal " + data + ".wal; ln -s /mnt/none " + data + "/pg_wal",
+                "rm " + data + "/pg_wal; mv " + data + ".wal " + data + "/pg_wal", "lacks the database's WAL");
         assertRefused("n1", "echo 14 > " + data + "/PG_VERSION", "echo " + db.version + " > " + data + "/PG_VERSION",
                 "of version 14");
-        assertRefused("n2", "mount --bind " + data + " " + data, "umount " + data, "is a mount point");
+        assertRefused("n2", "mount --bind " + data + "/base " + data + "/base", "umount " + data + "/base",
+                "is a mount point");
         assertRefused("n2", "echo auto > " + etc + "start.conf", "echo manual > " + etc + "start.conf",
                 "write 'manual'");
         assertRefused("n2", "echo 'port = 5433' > " + etc + "conf.d/port.conf", "rm " + etc + "conf.d/port.conf",

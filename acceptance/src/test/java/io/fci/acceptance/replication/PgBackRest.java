@@ -68,7 +68,7 @@ final class PgBackRest {
                         + " | grep -E '^[0-9A-F]{24}-' | cut -c 9-24 | sort -u"),
                 numbers -> numbers.lines().count() == number(last.substring(8)) - number(numbers.substring(0, 16)) + 1);
         db.lab.fci("delete", "db", "--force").orFail();
-        run(primary, command + " --pg1-path=" + db.data + " --delta --force --archive-mode=off restore");
+        run(primary, command + " --pg1-path=" + db.data + " --delta --force --link-all --archive-mode=off restore");
         db.sh(primary, "rm -f " + db.data + "/standby.signal");
         run(primary, "/usr/lib/postgresql/" + db.version + "/bin/pg_ctl start --no-wait -D " + db.data + " -l "
                 + home.resolve("restore.log") + " -o '--config-file=/etc/postgresql/" + db.version

@@ -1,6 +1,7 @@
 package io.fci.acceptance.replication;
 
 import static io.fci.acceptance.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.acceptance.Answer;
 import io.fci.acceptance.Lab;
@@ -22,11 +23,15 @@ final class PostgresLab implements AutoCloseable {
     static final String HOME = DataVolumes.HOME;
     private static final Path LEDGER = Path.of(System.getProperty("fci.root"), "scripts/lib/pg_ledger.py");
 
+    static final String NEWER = "17";
+    /// `scripts/lib/suites.sh` installs it.
+    static final String NEWER_PREFIX = System.getenv().getOrDefault("FCI_TEST_PG17", "/var/cache/fci-postgresql-17");
+
     final Lab lab;
     final DataVolumes volumes;
     final String address;
-    /// Of the distribution's packages.
-    final String version;
+    /// Of the cluster `main`.
+    String version;
     String data;
     private final Path rows;
     private Optional<Tool> writer = Optional.empty();
@@ -62,6 +67,54 @@ final class PostgresLab implements AutoCloseable {
         address = lab.plan.host(51);
         data = HOME + "/" + version + "/main";
         rows = lab.file("rows");
+    }
+
+    /// Makes Debian's tools find the version [#NEWER].
+    void installNewerVersion() {
+        assertThat(Path.of(NEWER_PREFIX, "bin/postgres")).exists();
+        volumes.atEachBoot("""
+                mkdir -p $own/programs/%s
+                mount --bind -o ro /usr/lib/postgresql/%<s $own/programs/%<s
+                ln -sfn %s $own/programs/%s
+                mount --rbind $own/programs /usr/lib/postgresql
+                """.formatted(version, NEWER_PREFIX, NEWER));
+    }
+
+    void useNewerVersion() {
+        installNewerVersion();
+        lab.plan.nodes().forEach(node -> sh(node, """
+                LC_ALL=C.UTF-8 pg_createcluster %s main --port 5432 --start-conf manual
+                cp /etc/postgresql/%s/main/pg_hba.conf /etc/postgresql/%1$s/main/
+                """.formatted(NEWER, version)));
+        version = NEWER;
+        data = HOME + "/" + version + "/main";
+    }
+
+    /// Of a stopped server.
+    void moveWalToItsVolume(String node) {
+        sh(node, "mv %s/pg_wal %s/main; ln -s %2$s/main %1$s/pg_wal; sync -f %1$s %2$s".formatted(data,
+                DataVolumes.WAL));
+    }
+
+    /// Creates the group with a WAL volume, and then a tablespace for the client's rows.
+    void createOnVolumes(String postgresql) {
+        volumes.addDisks();
+        moveWalToItsVolume("n1");
+        create(postgresql, "data_from: n1").orFail();
+        await("all copies are in sync", GroupCopies::isComplete);
+        sql("n1", "create tablespace space location '" + DataVolumes.TABLESPACE + "'",
+                "create table ledger (n bigint primary key) tablespace space");
+    }
+
+    /// Lets the hosts use pgBackRest's default paths, with one repository.
+    void sharePgBackRestRepository() {
+        volumes.atEachBoot("""
+                install -d -o postgres $own/../repository
+                mount --bind $own/../repository /var/lib/pgbackrest
+                touch $own/pgbackrest.conf
+                mount --bind $own/pgbackrest.conf /etc/pgbackrest.conf
+                mount -t tmpfs tmpfs /var/log/pgbackrest
+                """);
     }
 
     /// @param postgresql and `replication` are fields in YAML's flow style

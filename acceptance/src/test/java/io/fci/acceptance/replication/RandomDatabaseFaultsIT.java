@@ -70,7 +70,7 @@ class RandomDatabaseFaultsIT {
         try (var db = new PostgresLab(false)) {
             db.explaining(() -> {
                 var backups = new PgBackRest(db);
-                db.create(db.cluster(), "data_from: n1").orFail();
+                db.createOnVolumes(db.cluster());
                 db.startWriting();
                 backups.takeBackup(db.awaitComplete().owner());
                 for (int done = 1; done <= BACKUP_FAULTS; done++) {
@@ -79,15 +79,7 @@ class RandomDatabaseFaultsIT {
                     if (random.nextBoolean()) {
                         backups.beginBacklog(copies.owner());
                     }
-                    int choice = random.nextInt(Fault.values().length + Strain.values().length);
-                    if (choice < Fault.values().length) {
-                        System.out.println("fault " + done + ": " + Fault.values()[choice] + " of " + node);
-                        inject(db, Fault.values()[choice], node, copies);
-                    } else {
-                        var strain = Strain.values()[choice - Fault.values().length];
-                        System.out.println("fault " + done + ": " + strain + " of " + node);
-                        inject(db, strain, node, copies);
-                    }
+                    injectAny(db, done, node, copies);
                     backups.endBacklog();
                     db.awaitComplete();
                     db.assertNoRowIsLost();
@@ -100,6 +92,49 @@ class RandomDatabaseFaultsIT {
                 db.stopWriting();
                 backups.assertRestoreHasEveryRow(db.await("another copy serves", GroupCopies::isOnline).owner());
             });
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aLogicalSubscriberEndsWithEveryRow() {
+        System.out.println("replay: ./scripts/dev acceptance agents -Dit.test='RandomDatabaseFaultsIT#aLogical*'"
+                + " -Dfci.seed=" + SEED + " -Dfci.faults=" + BACKUP_FAULTS);
+        try (var db = new PostgresLab(false); var subscriber = new Subscriber(db)) {
+            db.explaining(() -> {
+                db.useNewerVersion();
+                var archive = db.lab.file("archive");
+                db.sh("n1", "install -d -o postgres " + archive);
+                db.createOnVolumes(db.cluster() + ", slots: [{name: feed, logical: true}], parameters: {"
+                        + "wal_level: logical, archive_mode: on, archive_command: 'cp %p " + archive + "/%f'}");
+                subscriber.subscribe("feed");
+                db.startWriting();
+                for (int done = 1; done <= BACKUP_FAULTS; done++) {
+                    var copies = db.awaitComplete();
+                    db.lab.plan.nodes().forEach(node -> db.awaitSql(node, "not temporary and wal_status <> 'lost'"
+                            + " from pg_replication_slots where slot_name = 'feed'"));
+                    injectAny(db, done,
+                            random.nextBoolean() ? copies.owner() : copies.standbys().get(random.nextInt(2)), copies);
+                    db.awaitComplete();
+                    db.assertNoRowIsLost();
+                }
+                var primary = db.awaitComplete().owner();
+                db.stopWriting();
+                subscriber.awaitSameRowsAs(primary);
+                System.out.print(db.check("127.0.0.1").orFail().out());
+            });
+        }
+    }
+
+    private void injectAny(PostgresLab db, int number, String node, GroupCopies copies) {
+        int choice = random.nextInt(Fault.values().length + Strain.values().length);
+        if (choice < Fault.values().length) {
+            System.out.println("fault " + number + ": " + Fault.values()[choice] + " of " + node);
+            inject(db, Fault.values()[choice], node, copies);
+        } else {
+            var strain = Strain.values()[choice - Fault.values().length];
+            System.out.println("fault " + number + ": " + strain + " of " + node);
+            inject(db, strain, node, copies);
         }
     }
 

@@ -13,7 +13,6 @@ import java.util.UUID;
 /// The [LargeDatabase], with a copy on each node.
 final class PostgresWorkload extends DatabaseWorkload {
     private static final Path LEDGER = Path.of(System.getProperty("fci.root"), "scripts/lib/pg_ledger.py");
-    
 
     PostgresWorkload(Lab lab) {
         super(lab, "postgres", 5432);
@@ -45,7 +44,8 @@ final class PostgresWorkload extends DatabaseWorkload {
     @Override
     public void prepare() {
         var primary = awaitCopies().owner();
-        LargeDatabase.fillBuffers(endpoint.address(), lab.plan.addresses(), this::sql, command -> lab.onNode(primary, command).orFail());
+        LargeDatabase.fillBuffers(endpoint.address(), lab.plan.addresses(), this::sql,
+                command -> lab.onNode(primary, command).orFail());
     }
 
     @Override
@@ -61,7 +61,8 @@ final class PostgresWorkload extends DatabaseWorkload {
                 List.of(startPgbench(application, TextFiles.write(directory.resolve("pgbench"), ""))));
         try {
             eventually("all sessions are connected", Administrator.LIMIT,
-                    () -> number(LargeDatabase.countSessions(application)), sessions -> sessions == LargeDatabase.CONNECTIONS);
+                    () -> number(LargeDatabase.countSessions(application)),
+                    sessions -> sessions == LargeDatabase.CONNECTIONS);
             return clients;
         } catch (Throwable e) {
             clients.close();
@@ -72,9 +73,9 @@ final class PostgresWorkload extends DatabaseWorkload {
     private Tool startPgbench(String application, Path log) {
         var command = new ArrayList<>(lab.inNamespace("client", "sh", "-c", "exec \"$@\" > \"$0\" 2>&1", log.toString(),
                 program("pgbench")));
-command.addAll(LargeDatabase.pgbenchOptions(lab.bring("workloads/accounts.sql"), LargeDatabase.STEADY_RATE));
-command.add(connection(endpoint.address()) + " application_name=" + application);
-return Tool.start(command);
+        command.addAll(LargeDatabase.pgbenchOptions(lab.bring("workloads/accounts.sql"), LargeDatabase.STEADY_RATE));
+        command.add(connection(endpoint.address()) + " application_name=" + application);
+        return Tool.start(command);
     }
 
     private long number(String query) {
