@@ -17,7 +17,7 @@ configure_patroni() {
   mkdir /etc/systemd/system/multi-user.target.wants
   echo "$template" > /etc/patroni/config.yml.in
   printf 'etcd:\n  host: %s:2379\n' "$own" > /etc/patroni/dcs.yml
-  pg_createconfig_patroni "$version" main --hostip="$own" --network=10.77.0.0/24
+  pg_createconfig_patroni --hostip="$own" --network=10.77.0.0/24 "$version" main
   sed -i 's,^      pg_hba:,&\n      - host all postgres samenet trust,' "$config"
   start_in_background etcd etcd --enable-v2 --name "$HOSTNAME" --data-dir /run/postgresql/etcd \
     --initial-cluster n1=http://10.77.0.11:2380,n2=http://10.77.0.12:2380,n3=http://10.77.0.13:2380 \

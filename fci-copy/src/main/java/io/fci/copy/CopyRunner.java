@@ -68,7 +68,7 @@ final class CopyRunner {
         seen.trouble = "";
         seen.note = reason;
         if (!reason.isEmpty()) {
-            System.err.println(reason);
+            System.err.println(seen.masked(reason));
         }
         probe.send(seen.status());
         return reason.isEmpty() ? 0 : 1;

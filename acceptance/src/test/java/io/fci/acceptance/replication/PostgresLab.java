@@ -92,8 +92,9 @@ final class PostgresLab implements AutoCloseable {
 
     /// Of a stopped server.
     void moveWalToItsVolume(String node) {
-        sh(node, "mv %s/pg_wal %s/main; ln -s %2$s/main %1$s/pg_wal; sync -f %1$s %2$s".formatted(data,
-                DataVolumes.WAL));
+        sh(node, "mv %s/pg_wal %s/main; runuser -u postgres -- ln -s %2$s/main %1$s/pg_wal; sync -f %1$s %2$s"
+                .formatted(data,
+                        DataVolumes.WAL));
     }
 
     /// Creates the group with a WAL volume, and then a tablespace for the client's rows.

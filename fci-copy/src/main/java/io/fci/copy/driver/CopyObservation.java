@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /// The parts of a [CopyStatus], as a driver updates them. Belongs to the driver's thread.
 public final class CopyObservation {
@@ -50,6 +51,8 @@ public final class CopyObservation {
     public Optional<FinalPosition.Persistence> persistence = Optional.empty();
     public final SortedSet<CopyFacts.Fault> faults = new TreeSet<>();
     public String remarks = "";
+    /// Values to mask besides those of the environment.
+    public List<String> secrets = List.of();
     public Optional<FormerData> former = Optional.empty();
     /// See [CopyStatus#saving]. The probe's thread reports it while the driver waits.
     public volatile boolean saving;
@@ -94,18 +97,22 @@ public final class CopyObservation {
         return new CopyStatus(run, phase, dataId, position, offer, shortened(trouble),
                 new CopyReport.Details(port, backlogBytes, commitsWait, configuration, shortened(note), catchingUp, end,
                         CopyReport.Volume.WORKS, new CopyFacts(persistence, faults,
-                                shortened(remarks, CopyFacts.MAX_REMARKS), former.filter(_ -> dataId.isEmpty()),
+                                shortened(masked(remarks), CopyFacts.MAX_REMARKS), former.filter(_ -> dataId.isEmpty()),
                                 settings)),
                 primary, saving, replayLag);
     }
 
     /// These texts quote servers and driver programs, and every viewer reads them.
-    private static String shortened(String text) {
+    private String shortened(String text) {
+        return shortened(masked(text), 2 * CopyReport.MAX_TEXT);
+    }
+
+    public String masked(String text) {
         var shown = text;
-        for (var secret : SECRETS) {
+        for (var secret : Stream.concat(SECRETS.stream(), secrets.stream()).toList()) {
             shown = shown.replace(secret, "***");
         }
-        return shortened(shown, 2 * CopyReport.MAX_TEXT);
+        return shown;
     }
 
     private static String shortened(String text, int length) {

@@ -7,6 +7,7 @@ import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.DurableFile;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.PostgresSettings;
+import io.fci.core.state.Replicated;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,11 +26,12 @@ final class DeclaredSlots {
     private static final String PREFIX = "FCI slots:";
     private static final String KNOWN = "select coalesce(shobj_description(to_regrole('" + PgPrimaryAccess.ROLE
             + "'), 'pg_authid'), '')";
-    /// The last two columns exist only from PostgreSQL 17.
+    /// `failover` and `synced` exist only from PostgreSQL 17.
     private static final String SLOTS = """
             coalesce((select string_agg(concat_ws(':', slot_name, slot_type, coalesce(restart_lsn - '0/0', 0),
                 wal_status is distinct from 'lost', active, coalesce(to_json(s) ->> 'failover', ''),
-                coalesce(to_json(s) ->> 'synced', '')), ' ') from pg_replication_slots s where not temporary), '')""";
+                coalesce(to_json(s) ->> 'synced', ''), coalesce(confirmed_flush_lsn - '0/0', 0)), ' ')
+                from pg_replication_slots s where not temporary), '')""";
 
     private final PgLayout layout;
     private final PgServer server;
@@ -47,7 +49,7 @@ final class DeclaredSlots {
 
     /// @param restart 0 if it retains no WAL yet
     private record Slot(boolean logical, long restart, boolean valid, boolean active, boolean failover,
-            boolean synced) {}
+            boolean synced, long confirmed) {}
 
     DeclaredSlots(PgLayout layout, PgServer server) {
         this.layout = layout;
@@ -94,7 +96,8 @@ final class DeclaredSlots {
         return Stream.of(text.split(" ", -1)).filter(word -> !word.isEmpty()).map(word -> word.split(":", -1))
                 .collect(Collectors.toMap(parts -> parts[0],
                         parts -> new Slot(parts[1].equals("logical"), Long.parseLong(parts[2]), parts[3].equals("t"),
-                                parts[4].equals("t"), parts[5].equals("true"), parts[6].equals("true"))));
+                                parts[4].equals("t"), parts[5].equals("true"), parts[6].equals("true"),
+                                Long.parseLong(parts[7]))));
     }
 
     private static Map<String, Slot> local(PgSession session) throws IOException {
@@ -145,7 +148,13 @@ final class DeclaredSlots {
                 continue;
             }
             if (slot == null) {
-                session.query("select pg_create_physical_replication_slot('" + declared.name() + "', true)");
+                try {
+                    requireRoom(session);
+                    session.query("select pg_create_physical_replication_slot('" + declared.name() + "', true)");
+                } catch (IOException e) {
+                    remarks.add("it cannot create the slot " + declared.name() + ": " + e.getMessage());
+                    continue;
+                }
             } else if (slot.logical() != declared.logical() || slot.logical() != slot.failover()) {
                 remarks.add("the slot " + declared.name()
                         + (slot.logical() == declared.logical()
@@ -161,6 +170,16 @@ final class DeclaredSlots {
                     + String.join(" ", existing) + "'");
         }
         setCopied(layout, List.of());
+    }
+
+    /// A promotion needs the slots that FCI has added to the user's limit.
+    private static void requireRoom(PgSession session) throws IOException {
+        if (session.row("select count(*) + " + Replicated.MAX_COPIES
+                + " >= current_setting('max_replication_slots')::int"
+                + " from pg_replication_slots where not starts_with(slot_name, '" + PgPrimaryAccess.SLOT_PREFIX + "')")
+                .contains("t")) {
+            throw new IOException("all max_replication_slots are in use");
+        }
     }
 
     private static void drop(PgSession session, String name) throws IOException {
@@ -183,6 +202,9 @@ final class DeclaredSlots {
                 }
                 for (var name : declared.stream().filter(each -> isValid(theirs, each)).toList()) {
                     copy(session, name, theirs.get(name), Optional.ofNullable(own.get(name)));
+                    if (own.containsKey(name)) {
+                        passOnProgress(current.primary().get(), name, theirs.get(name), own.get(name));
+                    }
                 }
             }
         } finally {
@@ -196,6 +218,17 @@ final class DeclaredSlots {
                     ? Finding.NONE
                     : new Finding(Optional.of(CopyFacts.Fault.SLOT_NOT_READY),
                             "missing slots: " + String.join(", ", missing));
+        }
+    }
+
+    /// After a failover, a standby may know more of what a client has confirmed than the primary does. Its server then
+/// synchronises no further slot until that client returns.
+    private static void passOnProgress(PgPrimaryAccess access, String name, Slot theirs, Slot own)
+            throws IOException, InterruptedException {
+        if (own.synced() && theirs.logical() && !theirs.active() && own.confirmed() > theirs.confirmed()
+                && own.confirmed() <= access.primary().fork().offset()) {
+            access.runAsClient("select pg_replication_slot_advance('" + name + "', '0/0'::pg_lsn + " + own.confirmed()
+                    + ") where not pg_is_in_recovery()");
         }
     }
 
@@ -226,6 +259,7 @@ final class DeclaredSlots {
 
     /// A new slot begins at the last restartpoint. One that is ahead of its client would hide a gap.
     private static void createUnlessAhead(PgSession session, String name, long needed) throws IOException {
+        requireRoom(session);
         var trial = PgPrimaryAccess.SLOT_PREFIX + "trial";
         session.query("select pg_copy_physical_replication_slot(slot_name, '" + name + "', false)"
                 + " from pg_create_physical_replication_slot('" + trial + "', true, true), pg_control_init()"

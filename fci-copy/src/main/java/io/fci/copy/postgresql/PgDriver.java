@@ -11,6 +11,7 @@ import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.FormerData;
+import io.fci.core.wording.CredentialText;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -59,7 +60,10 @@ public final class PgDriver implements CopyDriver {
     public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
         seen.faults.clear();
         seen.remarks = "";
-        lastGoal = goal.postgres();
+        if (!lastGoal.equals(goal.postgres())) {
+            lastGoal = goal.postgres();
+            seen.secrets = CredentialText.valuesIn(lastGoal.settings().parameters());
+        }
         var primary = goal.task() instanceof CopyGoal.Follow task
                 ? Optional.of(access(task))
                 : Optional.<PgPrimaryAccess>empty();
@@ -261,7 +265,7 @@ public final class PgDriver implements CopyDriver {
             if (missing.isPresent()) {
                 throw new CopyFailure(missing.get());
             }
-            seen.volumes = data().volumes().record();
+            recordVolumes();
             var config = configure(promotes);
             archive().beforeStart();
             server = Optional.of(new PgServer(layout, goal, config, managed, wake));
@@ -271,6 +275,15 @@ public final class PgDriver implements CopyDriver {
                     "PostgreSQL cannot be started: " + (e instanceof FileSystemException ? e : e.getMessage()));
         }
         seen.port = server().port;
+    }
+
+    /// A full volume must not prevent a start. The health check tries again.
+    private void recordVolumes() {
+        try {
+            seen.volumes = data().volumes().record();
+        } catch (IOException e) {
+            System.err.println("fci-copy: cannot record the volumes: " + e);
+        }
     }
 
     private PgConfig configure(boolean promotes) throws IOException, InterruptedException {

@@ -149,6 +149,10 @@ final class PgHealth {
         }
         try {
             inspectHost(found);
+        } catch (IOException e) {
+            found.notes.add(e.toString());
+        }
+        try {
             maintainConfiguration(session, found);
         } catch (IOException e) {
             found.notes.add(e.getMessage());

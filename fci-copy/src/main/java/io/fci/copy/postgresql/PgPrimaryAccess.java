@@ -102,7 +102,11 @@ record PgPrimaryAccess(PgLayout layout, CopyGoal.Follow primary, String node) {
 
     /// Fails if `pg_rewind` would get no connection.
     void requireOrdinaryConnection() throws IOException, InterruptedException {
-        psql(forTools(), "select", PgLayout.TOOL_TIMEOUT);
+        runAsClient("select");
+    }
+
+    void runAsClient(String sql) throws IOException, InterruptedException {
+        psql(forTools(), sql, PgLayout.TOOL_TIMEOUT);
     }
 
     private String psql(String connection, String sql, Duration timeout, String... options)

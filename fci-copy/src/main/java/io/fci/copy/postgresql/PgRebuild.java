@@ -5,8 +5,8 @@ import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.replication.PostgresGoal;
 import io.fci.core.state.CopyReport;
-import io.fci.core.state.PostgresSettings;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -78,7 +78,7 @@ final class PgRebuild implements PgStage {
         needed = goal.needed();
         if (job.isEmpty() && now >= retryAt) {
             began = false;
-            job = Optional.of(new BackgroundJob<>(() -> rebuild(goal.postgres().settings()), driver.wake));
+            job = Optional.of(new BackgroundJob<>(() -> rebuild(goal.postgres()), driver.wake));
         }
         driver.seen.enter(rewinds ? CopyReport.Phase.REWINDING : CopyReport.Phase.CLONING);
         driver.seen.dataId = driver.data().id().orElse("");
@@ -108,7 +108,8 @@ final class PgRebuild implements PgStage {
         rewinds &= !began;
     }
 
-    private boolean rebuild(PostgresSettings settings) throws IOException, InterruptedException {
+    private boolean rebuild(PostgresGoal goal) throws IOException, InterruptedException {
+        var settings = goal.settings();
         var source = PgSource.of(access, !rewinds, PgPrimary.UNBOUNDED);
         var layout = driver.layout;
         if (source.version() != layout.version()) {
@@ -122,7 +123,7 @@ final class PgRebuild implements PgStage {
             rewinds = false;
             throw new IOException("its tablespaces are not where the primary's are, so it cannot be rewound");
         }
-        var replacement = PgReplacement.prepare(layout, driver.data(), source);
+        var replacement = PgReplacement.prepare(layout, driver.data(), source, goal.wasMember());
         boolean readable = isAllReadable();
         if (rewinds) {
             requireConnection();

@@ -34,13 +34,15 @@ final class PgReplacement {
     }
 
     /// Checks that the host has a place for each part of the primary. A copy keeps its WAL where it has it.
-    static PgReplacement prepare(PgLayout layout, PgData data, PgSource source) throws IOException {
+    static PgReplacement prepare(PgLayout layout, PgData data, PgSource source, boolean wasMember) throws IOException {
         var marks = data.volumes();
         boolean own = data.id().isPresent();
         if (own) {
             marks.markNew().ifPresent(problem -> System.err.println("fci-copy: " + problem));
         } else {
-            marks.requireMounted(layout.data(), Optional.of(source.volumes()));
+            // Hosts may differ above the data directory. But a member without a record may have lost it with a volume.
+            marks.requireMounted(layout.data(), Optional.of(source.volumes())
+                    .filter(list -> wasMember || list.mountOf(layout.data()).equals(Optional.of(layout.data()))));
             marks.requireMounted(layout.wal(), Optional.of(source.volumes()));
         }
         var linked = PgVolume.of(layout.data()).values().stream().map(PgVolume::origin).toList();

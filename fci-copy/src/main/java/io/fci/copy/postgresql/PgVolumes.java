@@ -57,9 +57,7 @@ record PgVolumes(PgLayout layout, String owner) {
     List<Path> record() throws IOException {
         var table = Mounts.read();
         var mounts = new LinkedHashMap<PgVolume, Path>();
-        if (table.has(layout.data())) {
-            mounts.put(new PgVolume(layout.data(), VolumeList.DATA), table.pointOf(layout.data()));
-        }
+        mounts.put(new PgVolume(layout.data(), VolumeList.DATA), table.pointOf(layout.data()));
         for (var volume : PgVolume.of(layout.data()).values()) {
             if (isMarked(volume)) {
                 mounts.put(volume, table.pointOf(volume.directory()));
@@ -68,9 +66,7 @@ record PgVolumes(PgLayout layout, String owner) {
         var before = recorded();
         var list = new VolumeList(owner, mounts);
         for (var file : List.of(layout.home().resolve(VolumeList.FILE), layout.data().resolve(VolumeList.FILE))) {
-            if (mounts.isEmpty()) {
-                DurableFile.delete(file);
-            } else if (!DurableFile.read(file).equals(list.text())) {
+            if (!DurableFile.read(file).equals(list.text())) {
                 DurableFile.write(file, list.text());
             }
         }

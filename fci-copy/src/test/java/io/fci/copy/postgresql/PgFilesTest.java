@@ -1,6 +1,7 @@
 package io.fci.copy.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fci.core.state.CopyPosition;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -169,5 +171,31 @@ class PgFilesTest {
         assertThat(new Mounts(List.of(Path.of("/no"))).lacks(point, point.resolve("15"))).isTrue();
         assertThat(new Mounts(List.of(Path.of("/no"))).lacks(point, Path.of("/no/my wal2"))).isFalse();
         assertThat(new Mounts(List.of(point)).lacks(point, point.resolve("15"))).isFalse();
+    }
+
+    @Test
+    void aMemberIsNotClonedOntoWhatLiesUnderAMissingVolume() throws IOException {
+        var data = data("group n1");
+        var layout = data.volumes().layout();
+        var primary = new PgSource(15, 0, List.of(),
+                new VolumeList("group n2", Map.of(new PgVolume(layout.data(), VolumeList.DATA), parent.toRealPath())));
+
+        assertThat(PgReplacement.prepare(layout, data, primary, false).volumes()).isEmpty();
+        assertThatThrownBy(() -> PgReplacement.prepare(layout, data, primary, true))
+                .hasMessageContaining("is not mounted");
+        Files.createFile(Files.createDirectory(layout.home()).resolve("accept-mounts"));
+        assertThat(PgReplacement.prepare(layout, data, primary, true).volumes()).isEmpty();
+    }
+
+    @Test
+    void aDamagedListOrSlotNeverCrashesItsReader() {
+        var list = new VolumeList("group n1",
+                Map.of(new PgVolume(Path.of("/a b/%+\n"), PgVolume.WAL), Path.of("/a b")));
+        var text = list.text();
+        assertThat(VolumeList.parse(text)).isEqualTo(list);
+        for (int at = 0; at < text.length(); at++) {
+            assertThat(VolumeList.parse(text.substring(0, at) + "%0" + text.substring(at)).mounts()).hasSizeLessThan(2);
+            assertThat(SlotFile.parse(new byte[8 * at])).isEmpty();
+        }
     }
 }

@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 final class PgGroup extends CopyGroup {
     /// The files that every start discards or writes again.
     static final String TRANSIENT = "main.fci/(pgpass|postgresql.conf|pg_hba.conf|.s.PGSQL).*"
+            + "|.*/fci.volumes.*"
             + "|main/(postmaster.*|.*/pg_internal.init.*|pg_(dynshmem|stat|subtrans)/.*|pg_replslot/fci_.*)";
     static final Predicate<DiskStep> WAL_FLUSH = step -> step.is(SYNC, "main/pg_wal/[0-9A-F]{24}");
     static final Predicate<DiskStep> SETTINGS_CHANGE = step -> step.is(RENAME, "main.fci/postgresql.conf");

@@ -2,11 +2,13 @@ package io.fci.copy.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.copy.testing.Installation;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
 import io.fci.core.replication.PostgresGoal;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.PostgresSettings;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,7 +28,7 @@ class PgSettingsTest {
 
     private void define(TestCopy copy, Map<String, String> parameters, String... hba) {
         copy.postgres = new PostgresGoal(PostgresSettings.of(new TreeMap<>(parameters), List.of(hba)), ++generation,
-                false, true, false, List.of(), "");
+                false, true, false, false, List.of(), "");
     }
 
     private CopyFacts load(Map<String, String> parameters, String... hba) throws Exception {
@@ -122,5 +124,14 @@ class PgSettingsTest {
         assertThat(PgGroup.layout(n2).data().resolve("standby.signal")).exists();
         assertThat(n1.dataId()).isEqualTo(id);
         group.assertExactlyAcknowledgedRows(n2);
+    }
+
+    @Test
+    void aVolumeThatCannotBeRecordedHoldsUpNoSettingAndSecretsAreMasked() throws Exception {
+        Files.createDirectories(PgGroup.layout(n1).home().resolve(VolumeList.FILE + ".new"));
+        Installation.giveToUser(n1.disk);
+        group.start(n1);
+        assertThat(load(Map.of("app.token", VolumeList.FILE)).faults()).isEmpty();
+        n1.await("masks it", status -> status.details().note().contains("/***.new"));
     }
 }

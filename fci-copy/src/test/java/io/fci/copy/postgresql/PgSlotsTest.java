@@ -27,7 +27,7 @@ class PgSlotsTest {
         copy.postgres = new PostgresGoal(
                 new PostgresSettings(new TreeMap<>(Map.of("wal_level", "logical")), List.of(),
                         List.of(new PostgresSettings.Slot("feed", logical)), 0),
-                1, false, logical, false, List.of(members), "");
+                1, false, logical, false, false, List.of(members), "");
     }
 
     private void awaitSlot(TestCopy copy) throws Exception {
@@ -108,19 +108,29 @@ class PgSlotsTest {
         PgGroup.set(n2, "max_connections = 15");
         group.start(n1);
         group.sql(n1, "select pg_create_logical_replication_slot('feed', 'test_decoding', false, false, true)");
+        group.commit();
+        var consumed = group.sql(n1, "select pg_current_wal_flush_lsn()");
         int before = group.acknowledgedRows().size();
+
         fillSegments(3);
         group.attach(n2.start());
         declare(n1, true, "n2");
         group.changeSet(n2);
         assertThat(group.sql(n1, "show synchronized_standby_slots")).endsWith("_n2");
 
+        // The client confirms more than n2 hears of.
+        group.sql(n2, "alter system set sync_replication_slots = off");
+        group.sql(n2, "select pg_reload_conf()");
+        group.awaitTrue(n2, "not exists (select from pg_stat_activity where backend_type = 'slotsync worker')");
+        var confirmed = group.sql(n1, "select end_lsn from pg_replication_slot_advance('feed', '" + consumed + "')");
         n1.stop();
+        group.sql(n2, "alter system reset all");
         group.promote(n2);
         assertThat(group.sql(n2, "show max_connections")).isEqualTo("15");
         declare(n1, true);
         group.attach(n1.start());
         assertThat(group.sql(n1, "select synced" + FEED)).isEqualTo("t");
+        group.awaitTrue(n2, "confirmed_flush_lsn = '" + confirmed + "'" + FEED);
         group.changeSet(n1);
         fillSegments(1);
         group.failOverAndDiverge(n1);
@@ -133,5 +143,14 @@ class PgSlotsTest {
                         + " where data like '%INSERT%'")
                 .lines())
                 .containsExactlyElementsOf(group.acknowledgedRows().stream().skip(before).toList());
+    }
+
+    @Test
+    void declaredSlotsLeaveThoseOfFciFree() throws Exception {
+        PgGroup.set(n1, "max_replication_slots = 0");
+        declare(n1, false);
+        group.start(n1);
+        n1.await("has no room",
+                status -> status.details().facts().remarks().contains("max_replication_slots are in use"));
     }
 }

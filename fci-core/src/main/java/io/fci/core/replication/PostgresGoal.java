@@ -19,10 +19,11 @@ import java.util.List;
 /// @param defersSettings this primary keeps its settings, because no standby has tried the new ones
 /// @param lowersLimits this promotion is planned, and may include a restart
 /// @param reusesData a copy without a data ID keeps data that the primary contains
+/// @param wasMember the node has had data of this group
 /// @param members the other nodes of the set, if logical slots have to wait for them
 /// @param address of this node, if its certificate is verified
 public record PostgresGoal(PostgresSettings settings, long generation, boolean defersSettings, boolean lowersLimits,
-        boolean reusesData, List<String> members, String address) {
+        boolean reusesData, boolean wasMember, List<String> members, String address) {
     public static final PostgresGoal NONE = forCheck(PostgresSettings.NONE, false, "");
 
     public PostgresGoal {
@@ -31,7 +32,7 @@ public record PostgresGoal(PostgresSettings settings, long generation, boolean d
 
     /// For the check of a definition that is not stored yet.
     public static PostgresGoal forCheck(PostgresSettings settings, boolean reusesData, String address) {
-        return new PostgresGoal(settings, 0, false, false, reusesData, List.of(), address);
+        return new PostgresGoal(settings, 0, false, false, reusesData, false, List.of(), address);
     }
 
     static PostgresGoal of(State state, Group group, NodeName self, boolean owns) {
@@ -42,11 +43,11 @@ public record PostgresGoal(PostgresSettings settings, long generation, boolean d
         var replication = group.replication();
         var copy = replication.copy(self);
         boolean isNew = copy.membership() == Copy.Membership.NONE && copy.reason().isEmpty()
-                && copy.discard().isEmpty();
+                && copy.discard().isEmpty() && copy.standing().dataId().isEmpty();
         return new PostgresGoal(replicated.settings(), CopySettings.generation(group),
                 owns && !CopySettings.areTried(state, group),
                 owns && isPlannedRestart(state, group),
-                isNew && replication.adoption().filter(AdoptionTerms::reuseStandbys).isPresent(),
+                isNew && replication.adoption().filter(AdoptionTerms::reuseStandbys).isPresent(), !isNew,
                 replicated.settings().hasLogicalSlots()
                         ? Sorted.without(replication.members(), self).keySet().stream().map(NodeName::value).toList()
                         : List.of(),

@@ -17,10 +17,11 @@ final class PostgresSettingsReader {
     private static final Pattern SLOT = Pattern.compile("(?!fci_)[a-z0-9_]{1,63}");
     /// A backslash at its end would join a line with the next one.
     private static final Pattern RULE = Pattern.compile("[ \\t]*(local|host[a-z]*)[ \\t][\\t\\P{Cntrl}]*(?<!\\\\)");
-    /// FCI fixes or manages these, or they are no settings of a server.
+    /// FCI fixes or manages these, or they could fail a promotion, or they are no settings of a server.
     private static final Set<String> RESERVED = Set.of("listen_addresses", "port", "hot_standby", "wal_log_hints",
             "fsync", "full_page_writes", "restart_after_crash", "restore_command", "recovery_min_apply_delay",
-            "promote_trigger_file", "update_process_title", "synchronous_standby_names", "primary_conninfo",
+            "recovery_end_command", "promote_trigger_file", "update_process_title", "synchronous_standby_names",
+            "primary_conninfo",
             "primary_slot_name", "max_slot_wal_keep_size", "wal_keep_size", "wal_retrieve_retry_interval",
             "sync_replication_slots", "synchronized_standby_slots", "data_directory", "config_file", "hba_file",
             "include", "include_dir", "include_if_exists", "role", "session_authorization");

@@ -49,6 +49,7 @@ class ReplicationReaderTest {
     @ParameterizedTest
     @ValueSource(strings = {"parameters {key: 'FSYNC' value: 'off'}", "parameters {key: 'include' value: '/x'}",
             "parameters {key: 'synchronous_commit' value: 'local'}", "parameters {key: 'recovery_target_time'}",
+            "parameters {key: 'recovery_end_command'}",
             "parameters {key: 'a = 1\\nfsync'}", "parameters {key: 'a.b' value: '\\0'}",
             "parameters {key: 'jit'} parameters {key: 'JIT'}", "hba: 'local a a peer\\nhost a a all trust'",
             "hba: 'local a a \\\\'", "hba: 'include /x'", "slots {name: 'fci_1'}", "slots {name: \"a'\"}",
