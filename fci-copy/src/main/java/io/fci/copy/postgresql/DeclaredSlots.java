@@ -5,6 +5,7 @@ import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.DurableFile;
+import io.fci.core.replication.PostgresGoal;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.PostgresSettings;
 import io.fci.core.state.Replicated;
@@ -89,6 +90,19 @@ final class DeclaredSlots {
     static void setCopied(PgLayout layout, List<String> names) throws IOException {
         if (!copied(layout).equals(names)) {
             DurableFile.write(layout.home().resolve("slots"), String.join("\n", names));
+        }
+    }
+
+    /// For a new primary. The client of these logical slots may be beyond the fork, and would then skip new commits.
+    static void dropUnprotected(PgLayout layout, PgSession session, PostgresGoal goal) throws IOException {
+        var declared = goal.settings().slotNames();
+        var names = Stream.concat(copied(layout).stream(), declared.stream())
+                .filter(name -> goal.losesCommits() || !declared.contains(name)).map(PgConfig::quoted)
+                .collect(Collectors.joining(", "));
+        if (!names.isEmpty()) {
+            var slots = " from pg_replication_slots where slot_type = 'logical' and slot_name in (" + names + ")";
+            session.query("select pg_terminate_backend(active_pid, 1000)" + slots
+                    + "; select pg_drop_replication_slot(slot_name)" + slots);
         }
     }
 

@@ -17,7 +17,8 @@ final class PgCloneCheck {
     /// A database may have millions of files, so each call looks at only so many.
     private static final int MAX_FILES_PER_CALL = 1_000;
     /// `pg_basebackup` needs one for the files and one for the WAL. The standby that it replaces frees its own.
-    private static final String STATE = "select (select count(*) from pg_stat_replication where application_name <> 'fci')"
+    private static final String STATE = "select (select count(*) from pg_stat_replication"
+            + " where application_name <> 'fci')"
             + " >= current_setting('max_wal_senders')::int";
 
     private final PgLayout layout;

@@ -50,6 +50,13 @@ final class PgFixedSettings {
                 raised.add(name);
             }
         }
+        // The slots on the disk would otherwise prevent the start, or leave a promotion none.
+        var slots = SlotFile.ofUsers(layout.data());
+        values.put("max_replication_slots",
+                Long.toString(Math.max(limit("max_replication_slots"), Replicated.MAX_COPIES + slots.size())));
+        if (!slots.stream().allMatch(SlotFile::isPhysical)) {
+            values.put("wal_level", "logical");
+        }
         long walLimit = layout.walLimitMegabytes();
         values.putAll(Map.of("data_directory", layout.data().toString(), "hba_file",
                 layout.home().resolve("pg_hba.conf").toString(),

@@ -12,7 +12,8 @@ import java.util.OptionalLong;
 final class PgLowering implements PgStage {
     private static final long REPLAY_MILLIS = 5_000;
     private static final long SHUTDOWN_MILLIS = 10_000;
-    private static final String IS_SETTLED = "select not exists (select from pg_stat_get_activity(null) where backend_type = 'walreceiver'), " + PgStartup.REPLAY_IS_IDLE;
+    private static final String IS_SETTLED = "select not exists (select from pg_stat_get_activity(null)"
+            + " where backend_type = 'walreceiver'), " + PgStartup.REPLAY_IS_IDLE;
 
     private final PgDriver driver;
     private final CopyGoal.Lead lead;
@@ -84,6 +85,7 @@ final class PgLowering implements PgStage {
             // The daemon bounds a promotion.
             return CopyDriver.BUSY_MILLIS;
         }
-        return driver.enter(new PgPromotion(driver, lead, step == Step.PROMOTING ? PgPromotion.Trigger.NONE : PgPromotion.Trigger.SESSION));
+        return driver.enter(new PgPromotion(driver, lead,
+                step == Step.PROMOTING ? PgPromotion.Trigger.NONE : PgPromotion.Trigger.SESSION));
     }
 }

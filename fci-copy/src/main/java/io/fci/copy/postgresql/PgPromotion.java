@@ -19,14 +19,14 @@ final class PgPromotion implements PgStage {
     private boolean slotsExist;
 
     enum Trigger {
-SESSION,
-/// For a standby that accepts no connections.
-SIGNAL,
-/// The server promotes itself.
-NONE
-}
+        SESSION,
+        /// For a standby that accepts no connections.
+        SIGNAL,
+        /// The server promotes itself.
+        NONE
+    }
 
-PgPromotion(PgDriver driver, CopyGoal.Lead lead, Trigger trigger) {
+    PgPromotion(PgDriver driver, CopyGoal.Lead lead, Trigger trigger) {
         this.driver = driver;
         this.lead = lead;
         this.trigger = trigger;
@@ -71,6 +71,7 @@ PgPromotion(PgDriver driver, CopyGoal.Lead lead, Trigger trigger) {
         }
         server.markAsStandby();
         driver.role().ensure(session);
+        DeclaredSlots.dropUnprotected(driver.layout, session, goal.postgres());
         return driver.enter(new PgPrimary(driver, lead, fork.get()));
     }
 

@@ -21,7 +21,8 @@ record PgVolume(Path directory, String name) {
     static final String SCRATCH = "pgsql_tmp.fci";
     static final String ASIDE = "before-fci";
     private static final Pattern OF_WAL = Pattern.compile(
-            "[0-9A-F]{8}([0-9A-F]{16}|\\.history).*|archive_status|summaries|xlogtemp\\..*|RECOVERY[A-Z]+|fci_(archive|wanted)");
+            "[0-9A-F]{8}([0-9A-F]{16}|\\.history).*|archive_status|summaries"
+                    + "|xlogtemp\\..*|RECOVERY[A-Z]+|fci_(archive|wanted)");
     private static final int CATALOG_VERSION_OFFSET = 12;
 
     /// The volumes of a data directory, by their links or mount points in it.

@@ -8,6 +8,8 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -39,6 +41,23 @@ final class SlotFile {
         return Optional.of(new SlotFile(content.clone()))
                 .filter(file -> content.length == BYTES && file.bytes.getInt(0) == MAGIC
                         && file.bytes.getInt(VERSION) <= MAX_VERSION && file.bytes.getInt(CHECKSUM) == file.checksum());
+    }
+
+    private static Optional<SlotFile> read(Path directory) throws IOException {
+        return Files.isDirectory(directory)
+                ? parse(DurableFile.read(directory.resolve("state")).getBytes(StandardCharsets.ISO_8859_1))
+                : Optional.empty();
+    }
+
+    /// Those that are not FCI's own.
+    static List<SlotFile> ofUsers(Path data) throws IOException {
+        var files = new ArrayList<SlotFile>();
+        for (var slot : PgData.list(data.resolve("pg_replslot"))) {
+            if (!slot.getFileName().toString().startsWith(PgPrimaryAccess.SLOT_PREFIX)) {
+                read(slot).ifPresent(files::add);
+            }
+        }
+        return files;
     }
 
     private int checksum() {
@@ -81,7 +100,7 @@ final class SlotFile {
             var copied = DeclaredSlots.copied(layout);
             for (var slot : PgData.list(layout.data().resolve("pg_replslot"))) {
                 var name = slot.getFileName().toString();
-                var file = parse(DurableFile.read(slot.resolve("state")).getBytes(StandardCharsets.ISO_8859_1));
+                var file = read(slot);
                 if (goal.task() instanceof CopyGoal.Follow && copied.contains(name)
                         && !settings.slotNames().contains(name)) {
                     // A running standby cannot drop a synchronised slot.

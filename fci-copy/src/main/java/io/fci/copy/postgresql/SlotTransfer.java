@@ -42,7 +42,7 @@ record SlotTransfer(PgPrimaryAccess access, Path work, BooleanSupplier urgent) {
         if (slot.logical()) {
             // Without it, decoding could skip the transactions that were open at that position.
             var snapshot = "pg_logical/snapshots/%X-%X.snap".formatted(restart >>> 32, (int) restart);
-            long size = Long.parseLong(ask("coalesce((pg_stat_file('" + snapshot + "', true)).size, 0)"));
+            long size = size(snapshot);
             if (size > 0) {
                 download(snapshot, size);
             } else if (!ask("exists (select from pg_replication_slots where slot_name = '" + slot.name()
@@ -74,6 +74,28 @@ record SlotTransfer(PgPrimaryAccess access, Path work, BooleanSupplier urgent) {
             download("pg_wal/" + wal.name(segment), wal.segmentBytes());
             Files.write(wal.done(segment), new byte[0]);
         }
+        // A sender reads the end of a timeline from the next one's file, and passes that one's history on.
+        for (int i = 1; i < forks.size(); i++) {
+            long number = forks.get(i - 1).offset() / wal.segmentBytes();
+            if (number >= first) {
+                fetchIfMissing(wal, new WalFiles.Segment(WalFiles.HISTORIES, forks.get(i).term()));
+                fetchIfMissing(wal, new WalFiles.Segment(forks.get(i).term(), number));
+            }
+        }
+    }
+
+    private void fetchIfMissing(WalFiles wal, WalFiles.Segment file) throws IOException, InterruptedException {
+        var name = "pg_wal/" + wal.name(file);
+        long size = Files.exists(wal.file(file)) ? 0 : size(name);
+        if (size > 0) {
+            download(name, size);
+            Files.write(wal.done(file), new byte[0]);
+        }
+    }
+
+    /// 0 if the primary does not have it.
+    private long size(String name) throws IOException, InterruptedException {
+        return Long.parseLong(ask("coalesce((pg_stat_file('" + name + "', true)).size, 0)"));
     }
 
     private void download(String name, long bytes) throws IOException, InterruptedException {

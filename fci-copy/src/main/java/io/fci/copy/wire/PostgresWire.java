@@ -30,6 +30,7 @@ public final class PostgresWire {
         return out.putAll("hba", settings.hba()).putIfSet("clone_rate", settings.cloneRateBytes())
                 .putIfSet("generation", goal.generation())
                 .putIfSet("defers", goal.defersSettings()).putIfSet("lowers", goal.lowersLimits())
+                .putIfSet("loses", goal.losesCommits())
                 .putIfSet("reuses", goal.reusesData()).putIfSet("was_member", goal.wasMember())
                 .putAll("member_node", goal.members())
                 .putAll("address", goal.address().isEmpty() ? List.of() : List.of(goal.address()));
@@ -45,7 +46,8 @@ public final class PostgresWire {
         return new PostgresGoal(
                 new PostgresSettings(parameters, in.all("hba"), slots, in.optionalNumber("clone_rate").orElse(0)),
                 in.optionalNumber("generation").orElse(0),
-                in.flag("defers"), in.flag("lowers"), in.flag("reuses"), in.flag("was_member"), in.all("member_node"),
+                in.flag("defers"), in.flag("lowers"), in.flag("loses"), in.flag("reuses"), in.flag("was_member"),
+                in.all("member_node"),
                 in.text("address"));
     }
 }

@@ -28,7 +28,7 @@ class PgSettingsTest {
 
     private void define(TestCopy copy, Map<String, String> parameters, String... hba) {
         copy.postgres = new PostgresGoal(PostgresSettings.of(new TreeMap<>(parameters), List.of(hba)), ++generation,
-                false, true, false, false, List.of(), "");
+                false, true, false, false, false, List.of(), "");
     }
 
     private CopyFacts load(Map<String, String> parameters, String... hba) throws Exception {

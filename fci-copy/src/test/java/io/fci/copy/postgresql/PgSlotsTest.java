@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Declared slots keep their position through failovers, rewinds and clones, while their client is away.
 @ServerTest
@@ -27,7 +29,7 @@ class PgSlotsTest {
         copy.postgres = new PostgresGoal(
                 new PostgresSettings(new TreeMap<>(Map.of("wal_level", "logical")), List.of(),
                         List.of(new PostgresSettings.Slot("feed", logical)), 0),
-                1, false, logical, false, false, List.of(members), "");
+                1, false, logical, false, false, false, List.of(members), "");
     }
 
     private void awaitSlot(TestCopy copy) throws Exception {
@@ -152,5 +154,53 @@ class PgSlotsTest {
         group.start(n1);
         n1.await("has no room",
                 status -> status.details().facts().remarks().contains("max_replication_slots are in use"));
+    }
+
+    @Test
+    void aCloneHasEveryTimelineThatAnAbsentClientNeeds() throws Exception {
+        List.of(n1, n2).forEach(copy -> declare(copy, false));
+        group.start(n1);
+        awaitSlot(n1);
+        group.promote(n1);
+        long middle = group.term();
+        group.promote(n1);
+        fillSegments(2);
+        group.attach(n2.start());
+
+        assertThat(PgData.list(PgGroup.layout(n1).wal()))
+                .filteredOn(file -> file.getFileName().toString().startsWith("%08X".formatted(middle)))
+                .hasSizeGreaterThan(1)
+                .allSatisfy(file -> assertThat(PgGroup.layout(n2).wal().resolve(file.getFileName()))
+                        .hasSameBinaryContentAs(file));
+    }
+
+    @Test
+    void noSettingLetsASlotPreventAStartOrAPromotion() throws Exception {
+        PgGroup.set(n1, "wal_level = logical");
+        group.start(n1);
+        group.sql(n1, "select pg_create_logical_replication_slot('feed', 'test_decoding')");
+        group.sql(n1, "select pg_create_physical_replication_slot('s' || n) from generate_series(1, 6) n");
+        n1.stop();
+        PgGroup.set(n1, "wal_level = replica", "max_replication_slots = 0");
+
+        group.promote(n1.start());
+        assertThat(n1.status().details().facts().settings().pendingRestart()).contains("wal_level",
+                "max_replication_slots");
+    }
+
+    /// @param forced otherwise, the slot is no longer declared
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPromotionDropsALogicalSlotWhoseClientMayBeAhead(boolean forced) throws Exception {
+        declare(n1, true);
+        group.start(n1);
+        group.sql(n1, "select pg_create_logical_replication_slot('feed', 'test_decoding')");
+        n1.seal();
+        n1.postgres = forced
+                ? new PostgresGoal(n1.postgres.settings(), 1, false, false, true, false, false, List.of(), "")
+                : PostgresGoal.NONE;
+
+        group.promote(n1);
+        assertThat(group.sql(n1, "select count(*)" + FEED)).isEqualTo("0");
     }
 }

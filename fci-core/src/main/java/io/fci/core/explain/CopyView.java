@@ -69,9 +69,11 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                         .findFirst(),
                 current.map(each -> CopyFaults.of(each).stream().map(Wording::of).collect(Collectors.joining("; "))),
                 report.map(each -> each.details().note()), report.map(each -> each.details().facts().remarks()),
-                CopySettings.of(state, group, node).filter(CopySettings.PENDING::equals).map(_ -> "it has not loaded the group's settings yet"),
-Optional.of(CopySettings.pendingRestart(state, group, node)).filter(names -> !names.isEmpty()).map(names -> "restart pending for " + String.join(", ", names)),
-ignoredFields(group).filter(_ -> owns),
+                CopySettings.of(state, group, node).filter(CopySettings.PENDING::equals)
+                        .map(_ -> "it has not loaded the group's settings yet"),
+                Optional.of(CopySettings.pendingRestart(state, group, node)).filter(names -> !names.isEmpty())
+                        .map(names -> "restart pending for " + String.join(", ", names)),
+                ignoredFields(group).filter(_ -> owns),
                 copy.reason().filter(why -> !why.is(MessageCode.COPY_ASYNCHRONOUS)).map(why -> "dropped because "
                         + Wording.of(why)),
                 Optional.of("was the last primary").filter(_ -> group.spec().role().isPresent() && group.owner()
@@ -80,7 +82,9 @@ ignoredFields(group).filter(_ -> owns),
                         .filter(_ -> copy.isKept() && !CopyStates.isIn(state, group, node, CopyReport.Phase.EMPTY)),
                 Optional.of("its configuration files differ from the primary's")
                         .filter(_ -> differs(state, group, report)),
-                Optional.of(group.replication().restart().isPresent() ? "awaits its restart" : "runs the previous definition").filter(_ -> RollingUpdate.isOutdated(group, child)),
+                Optional.of(group.replication().restart().isPresent()
+                        ? "awaits its restart"
+                        : "runs the previous definition").filter(_ -> RollingUpdate.isOutdated(group, child)),
                 killAtExpiry(state, group, child).map(when -> when + ", which loses what it has not written to disk"));
         return new CopyView(node, group.spec().everyNode() ? Role.NONE : owns ? Role.PRIMARY : Role.STANDBY, condition,
                 copy.isInSync() && !CopyStates.policy(group).asynchronous() && !hasOtherData(copy),
@@ -138,7 +142,8 @@ ignoredFields(group).filter(_ -> owns),
             case STOPPING -> Condition.STOPPING;
             case OFFLINE -> Condition.STOPPED;
             case FAILED, BLOCKED, RECOVERING -> ChildGroups.isExpected(state, child)
-                    ? Condition.FAILED : Condition.STOPPED;
+                    ? Condition.FAILED
+                    : Condition.STOPPED;
         };
     }
 

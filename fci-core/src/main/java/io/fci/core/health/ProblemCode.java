@@ -61,7 +61,7 @@ public enum ProblemCode {
     /// Too few [copies](replication.md) of the group's data acknowledge commits, or the primary's volume has stalled.
     COMMITS_WAIT(Severity.CRITICAL),
     /// A copy is not in sync, its volume or its certificate does not work, or a service on every node does not run on
-/// one of them.
+    /// one of them.
     COPY_INCOMPLETE(Severity.WARNING),
     /// The primary refuses writes, or its data volume is full.
     WRITES_REFUSED(Severity.CRITICAL),
@@ -74,12 +74,12 @@ public enum ProblemCode {
     /// A standby has an unused replication slot that is not FCI's. It retains WAL, and may hold back vacuum.
     STRANDED_SLOT(Severity.WARNING),
     /// A declared [replication slot](postgresql.md#replication-slots) is missing or invalid on the primary.
-SLOT_LOST(Severity.CRITICAL),
-/// A failover to a standby would lose a declared replication slot.
-SLOT_NOT_READY(Severity.WARNING),
-/// A copy runs with other values than the group's [settings](postgresql.md#settings).
-SETTINGS_NOT_APPLIED(Severity.WARNING),
-/// The primary has an unreadable file or no free WAL sender, so a lost copy could not be replaced.
+    SLOT_LOST(Severity.CRITICAL),
+    /// A failover to a standby would lose a declared replication slot.
+    SLOT_NOT_READY(Severity.WARNING),
+    /// A copy runs with other values than the group's [settings](postgresql.md#settings).
+    SETTINGS_NOT_APPLIED(Severity.WARNING),
+    /// The primary has an unreadable file or no free WAL sender, so a lost copy could not be replaced.
     PRIMARY_NOT_CLONEABLE(Severity.WARNING),
     /// The group stays on a node that fails a [requirement](requirements.md).
     REQUIREMENT_FAILED(Severity.CRITICAL),

@@ -2,6 +2,7 @@ package io.fci.core.replication;
 
 import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.Copy;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -18,11 +19,13 @@ import java.util.List;
 /// @param generation that the copy reports once it has loaded or rejected the settings
 /// @param defersSettings this primary keeps its settings, because no standby has tried the new ones
 /// @param lowersLimits this promotion is planned, and may include a restart
+/// @param losesCommits this promotion gives up commits that a subscriber may have
 /// @param reusesData a copy without a data ID keeps data that the primary contains
 /// @param wasMember the node has had data of this group
 /// @param members the other nodes of the set, if logical slots have to wait for them
 /// @param address of this node, if its certificate is verified
 public record PostgresGoal(PostgresSettings settings, long generation, boolean defersSettings, boolean lowersLimits,
+        boolean losesCommits,
         boolean reusesData, boolean wasMember, List<String> members, String address) {
     public static final PostgresGoal NONE = forCheck(PostgresSettings.NONE, false, "");
 
@@ -32,7 +35,7 @@ public record PostgresGoal(PostgresSettings settings, long generation, boolean d
 
     /// For the check of a definition that is not stored yet.
     public static PostgresGoal forCheck(PostgresSettings settings, boolean reusesData, String address) {
-        return new PostgresGoal(settings, 0, false, false, reusesData, false, List.of(), address);
+        return new PostgresGoal(settings, 0, false, false, false, reusesData, false, List.of(), address);
     }
 
     static PostgresGoal of(State state, Group group, NodeName self, boolean owns) {
@@ -46,12 +49,22 @@ public record PostgresGoal(PostgresSettings settings, long generation, boolean d
                 && copy.discard().isEmpty() && copy.standing().dataId().isEmpty();
         return new PostgresGoal(replicated.settings(), CopySettings.generation(group),
                 owns && !CopySettings.areTried(state, group),
-                owns && isPlannedRestart(state, group),
+                owns && isPlannedRestart(state, group), owns && isForced(state, group, self),
                 isNew && replication.adoption().filter(AdoptionTerms::reuseStandbys).isPresent(), !isNew,
                 replicated.settings().hasLogicalSlots()
                         ? Sorted.without(replication.members(), self).keySet().stream().map(NodeName::value).toList()
                         : List.of(),
                 replicated.tls().isVerified() ? Node.Addresses.host(state.nodes().get(self).addresses().raft()) : "");
+    }
+
+    /// Whether no promotion has succeeded since an operator accepted a loss, which leaves all other copies kept.
+    private static boolean isForced(State state, Group group, NodeName self) {
+        var others = Sorted.without(group.replication().copies(), self).values();
+        return !group.replication().isPromoted() && !others.isEmpty() && others.stream().allMatch(Copy::isKept)
+                && state.events().values().stream()
+                        .filter(event -> event.subject().equals("groups/" + group.name())
+                                && (event.is(EventCode.DATA_LOSS_ACCEPTED) || event.is(EventCode.COPY_PROMOTED)))
+                        .reduce((_, last) -> last).filter(last -> last.is(EventCode.COPY_PROMOTED)).isEmpty();
     }
 
     private static boolean isPlannedRestart(State state, Group group) {

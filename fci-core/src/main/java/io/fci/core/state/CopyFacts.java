@@ -19,47 +19,46 @@ public record CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedS
         faults = Sorted.copyOf(faults);
     }
 
-    public CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedSet<Fault> faults, String remarks, Optional<FormerData> former) {
-this(persistence, faults, remarks, former, Settings.NONE);
-}
+    public CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedSet<Fault> faults, String remarks,
+            Optional<FormerData> former) {
+        this(persistence, faults, remarks, former, Settings.NONE);
+    }
 
-/// @param generation of the definition whose [PostgresSettings] it has loaded or rejected; 0 if that has none
-/// @param pendingRestart the names of the settings that only a restart changes
-public record Settings(long generation, List<String> pendingRestart) {
-public static final Settings NONE = new Settings(0, List.of());
-public static final int MAX_NAMES = 32;
+    /// @param generation of the definition whose [PostgresSettings] it has loaded or rejected; 0 if that has none
+    /// @param pendingRestart the names of the settings that only a restart changes
+    public record Settings(long generation, List<String> pendingRestart) {
+        public static final Settings NONE = new Settings(0, List.of());
+        public static final int MAX_NAMES = 32;
 
-public Settings {
-pendingRestart = List.copyOf(pendingRestart);
-}
-}
+        public Settings {
+            pendingRestart = List.copyOf(pendingRestart);
+        }
+    }
 
-/// A fault of a server that is alive, so that no kill would help. The names are stored.
+    /// A fault of a server that is alive, so that no kill would help. The names are stored.
     public enum Fault {
         REFUSES_FCI,
         /// For a reason that another primary would have too.
         REFUSES_WRITES,
         /// For a reason of this host.
-        CANNOT_STORE,
-        ARCHIVE_FAILS,
-        ARCHIVE_GAP,
+        CANNOT_STORE, ARCHIVE_FAILS, ARCHIVE_GAP,
         /// A replication slot of the user is on a standby, where it retains the log.
         STRANDED_SLOT,
         /// No other copy could be cloned from this primary.
         NOT_CLONEABLE,
         /// A standby streams, but cannot serve reads yet.
         ADMITS_NO_CLIENTS,
-/// It runs with its last working settings, because the group's do not work.
-SETTINGS_REJECTED,
-/// `ALTER SYSTEM` has set a parameter of the group.
-SETTINGS_OVERRIDDEN,
-/// A declared replication slot is missing or invalid on the primary.
-SLOT_LOST,
-/// The promotion of this standby would lose a declared slot.
-SLOT_NOT_READY,
-/// Other copies could not verify its certificate.
-CERTIFICATE_REJECTED
-}
+        /// It runs with its last working settings, because the group's do not work.
+        SETTINGS_REJECTED,
+        /// `ALTER SYSTEM` has set a parameter of the group.
+        SETTINGS_OVERRIDDEN,
+        /// A declared replication slot is missing or invalid on the primary.
+        SLOT_LOST,
+        /// The promotion of this standby would lose a declared slot.
+        SLOT_NOT_READY,
+        /// Other copies could not verify its certificate.
+        CERTIFICATE_REJECTED
+    }
 
     public boolean has(Fault fault) {
         return faults.contains(fault);

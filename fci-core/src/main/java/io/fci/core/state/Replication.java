@@ -49,13 +49,13 @@ public record Replication(SortedMap<NodeName, Copy> copies, long version, Term t
     }
 
     /// The rounds of a requested restart. The names are stored.
-public enum Restart {
-ALL_COPIES,
-/// A standby can lower a limit only after the primary has.
-STANDBYS_AGAIN
-}
+    public enum Restart {
+        ALL_COPIES,
+        /// A standby can lower a limit only after the primary has.
+        STANDBYS_AGAIN
+    }
 
-/// Keeps the value out of logs.
+    /// Keeps the value out of logs.
     public record Secret(String value) {
         public static final Secret NONE = new Secret("");
 
@@ -117,7 +117,7 @@ STANDBYS_AGAIN
         return new Replication(copies, version, term, secret, adoption, operation, restart);
     }
 
-public Replication withRestart(Optional<Restart> round) {
-return new Replication(copies, version, term, secret, adoption, rollout, round);
-}
+    public Replication withRestart(Optional<Restart> round) {
+        return new Replication(copies, version, term, secret, adoption, rollout, round);
+    }
 }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -147,5 +148,26 @@ class RolloutTest {
         cluster.crash(ToyCluster.A);
         cluster.runFor(1_000);
         assertThat(cluster.commits()).isTrue();
+    }
+
+    @Test
+    void onlyThePromotionThatAcceptsALossEndsLogicalSlots() {
+        var forced = new TreeSet<Long>();
+        cluster.watcher = (_, _) -> cluster.owner(DB)
+                .filter(node -> PostgresGoal.of(cluster.state, cluster.db(), node, true).losesCommits())
+                .ifPresent(_ -> forced.add(cluster.db().replication().term().number()));
+        cluster.crash(C);
+        assertThat(cluster.commits()).isTrue();
+        List.of(ToyCluster.A, B).forEach(cluster::crash);
+        cluster.boot(C);
+        cluster.runUntil("the loss is accepted", () -> cluster
+                .apply(new Command.AcceptDataLoss(DB, C, OptionalLong.empty())) instanceof Outcome.Accepted);
+        cluster.runFor(5_000);
+        long term = cluster.db().replication().term().number();
+
+        cluster.crash(C);
+        cluster.boot(C);
+        cluster.runUntil("it is promoted again", () -> cluster.db().replication().term().number() > term);
+        assertThat(forced).containsExactly(term);
     }
 }

@@ -50,8 +50,8 @@ final class ToyCopy {
     int loading;
     CopyReport.Volume volume = CopyReport.Volume.WORKS;
     Optional<FormerData> former = Optional.empty();
-final SortedSet<CopyFacts.Fault> faults = new TreeSet<>();
-CopyFacts.Settings settings = CopyFacts.Settings.NONE;
+    final SortedSet<CopyFacts.Fault> faults = new TreeSet<>();
+    CopyFacts.Settings settings = CopyFacts.Settings.NONE;
     private List<Long> saved = List.of();
     private final Flaw flaw;
     private final LongSupplier unique;
@@ -180,12 +180,12 @@ CopyFacts.Settings settings = CopyFacts.Settings.NONE;
     void stream(Function<String, Optional<ToyCopy>> hosts) {
         upstream.flatMap(from -> hosts.apply(from.host()).filter(primary -> primary.isPrimary(from.epoch())))
                 .ifPresent(primary -> {
-            if (lead.isEmpty() && !lags && writes.size() < primary.writes.size()) {
-                writes.add(primary.writes.get(writes.size()));
-                term = Math.max(term, -writes.getLast());
-            }
-            primary.flushed.put(dataId, lead.isEmpty() ? (long) writes.size() : primary.writes.size());
-        });
+                    if (lead.isEmpty() && !lags && writes.size() < primary.writes.size()) {
+                        writes.add(primary.writes.get(writes.size()));
+                        term = Math.max(term, -writes.getLast());
+                    }
+                    primary.flushed.put(dataId, lead.isEmpty() ? (long) writes.size() : primary.writes.size());
+                });
     }
 
     void write() {
@@ -199,7 +199,7 @@ CopyFacts.Settings settings = CopyFacts.Settings.NONE;
         }
         var positions = set.map(CopyGoal.WaitSet::dataIds).orElse(List.of()).stream()
                 .filter(id -> flaw != Flaw.DROPS_SILENT_STANDBYS_ITSELF || flushed.getOrDefault(id,
-                0L) > writes.size() - 3)
+                        0L) > writes.size() - 3)
                 .mapToLong(id -> flushed.getOrDefault(id, 0L));
         int before = committed;
         committed = (int) Math.max(committed, (flaw == Flaw.WAITS_FOR_ANY_STANDBY ? positions.max() : positions.min())
