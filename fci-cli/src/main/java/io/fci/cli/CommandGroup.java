@@ -53,9 +53,9 @@ import picocli.CommandLine.Command;
 
 /// All top-level commands, grouped by task in the order of `fci --help`.
 enum CommandGroup {
-    INSPECT("Inspect"), DEFINE("Define groups"), CONTROL("Control groups"), NODES("Manage nodes"), SETUP(
+    INSPECT("Inspect"), DEFINE("Define"), CONTROL("Control"), NODES("Nodes"), SETUP(
             "Set up"), ACCESS(
-                    "Manage access"), OTHER("Other");
+                    "Access"), OTHER("Other");
 
     private final String title;
 

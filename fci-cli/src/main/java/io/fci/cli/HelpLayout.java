@@ -35,7 +35,7 @@ final class HelpLayout {
 
     private static String commandsByTask() {
         return Stream.of(CommandGroup.values())
-                .map(group -> "  %-16s%s%n".formatted(group.title(),
+                .map(group -> "  %-9s%s%n".formatted(group.title(),
                         group.commands().stream().map(CommandGroup::nameOf).collect(Collectors.joining(" "))))
                 .collect(Collectors.joining());
     }

@@ -36,7 +36,8 @@ public final class SetCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "GROUP", description = "Name of the group.")
     private String name;
 
-    @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "A parameter, without the quotes of postgresql.conf.")
+    @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "A parameter, without the"
+            + " quotes of postgresql.conf.")
     private List<String> assignments = new ArrayList<>();
 
     @Option(names = "--unset", paramLabel = "NAME", description = "Leave this parameter to each host's files.")

@@ -60,8 +60,7 @@ public final class CopyController {
             Function<Proposal, CompletionStage<Outcome>> log, PausableClock clock) {}
 
     public enum Demotion {
-        PENDING,
-        DONE,
+        PENDING, DONE,
         /// The caller has to kill the copy.
         FAILED
     }
@@ -94,11 +93,12 @@ public final class CopyController {
     }
 
     boolean servesReads(OptionalLong maxLagBytes) {
-var state = context.state().get();
-return connected && context.current().getAsBoolean() && replicated(state, name).filter(group -> supervisor.servesReads(state, group, maxLagBytes, now())).isPresent();
-}
+        var state = context.state().get();
+        return connected && context.current().getAsBoolean() && replicated(state, name)
+                .filter(group -> supervisor.servesReads(state, group, maxLagBytes, now())).isPresent();
+    }
 
-boolean isSaving() {
+    boolean isSaving() {
         return connected && supervisor.isSaving(now());
     }
 

@@ -9,6 +9,7 @@ import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Copy;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.CopyStanding;
 import io.fci.core.state.Event;
 import io.fci.core.state.Feature;
 import io.fci.core.state.FinalPosition;
@@ -17,7 +18,6 @@ import io.fci.core.state.Interruption;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeWarning;
 import io.fci.core.state.RequirementState;
-import io.fci.core.state.CopyStanding;
 import io.fci.core.state.StopReason;
 import io.fci.proto.journal.EntryProto;
 import io.fci.proto.journal.StateProto;
@@ -57,6 +57,7 @@ public final class LogSchema {
             names("GuardStop.stop_reason", StopReason.values()),
             names("NotificationSpec.min_severity", Event.Severity.values()),
             names("Replication.Copy.membership", Copy.Membership.values()),
+            names("Replication.restart", io.fci.core.state.Replication.Restart.values()),
             names("Replication.Standing.level", CopyStanding.Level.values()),
             names("ReportSuspension.reason", LossReason.values()),
             names("ReportSuspensionObstacle.obstacle", StopReason.values()),
