@@ -6,6 +6,7 @@ import io.fci.acceptance.Shell;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 
 /// A backup repository that all hosts of a lab share. Create it before the group.
 final class PgBackRest {
@@ -63,10 +64,14 @@ final class PgBackRest {
     void assertRestoreHasEveryRow(String primary) {
         var last = db.sql(primary, "select pg_walfile_name(pg_switch_wal())");
         db.awaitSql(primary, "last_archived_wal >= '" + last + "' from pg_stat_archiver");
+        // pgBackRest has expired the earlier segments, and a new primary may have offered some of them again.
+        long first = number(db.sh(primary,
+                "grep -oP 'backup-archive-start\":\".{8}\\K.{16}' " + home + "/repository/backup/db/backup.info"));
         eventually("the archive has a file for every segment number", GroupCopies.LIMIT,
                 () -> db.sh(primary, "find " + home + "/repository/archive -type f -printf '%f\\n'"
                         + " | grep -E '^[0-9A-F]{24}-' | cut -c 9-24 | sort -u"),
-                numbers -> numbers.lines().count() == number(last.substring(8)) - number(numbers.substring(0, 16)) + 1);
+                numbers -> numbers.lines().map(PgBackRest::number).toList()
+                        .containsAll(LongStream.rangeClosed(first, number(last.substring(8))).boxed().toList()));
         db.lab.fci("delete", "db", "--force").orFail();
         run(primary, command + " --pg1-path=" + db.data + " --delta --force --link-all --archive-mode=off restore");
         db.sh(primary, "rm -f " + db.data + "/standby.signal");

@@ -2,7 +2,6 @@ package io.fci.acceptance.workloads;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -24,6 +23,10 @@ public final class LargeDatabase {
 
     private LargeDatabase() {}
 
+    public interface Sql {
+        String run(String address, String statements);
+    }
+
     /// @param script the path of `accounts.sql`
     public static List<String> pgbenchOptions(Path script, List<String> more) {
         return Stream.concat(Stream.of("--no-vacuum", "--client=" + CONNECTIONS, "--define=accounts=" + ACCOUNTS,
@@ -37,23 +40,22 @@ public final class LargeDatabase {
 
     /// The data fills only half of the buffers. A table whose file is one large hole fills the rest without any I/O.
     ///
-    /// @param sql runs statements on the server with an address
     /// @param onPrimary runs a command on the primary's host
-    public static void fillBuffers(String primary, List<String> servers, BinaryOperator<String> sql,
+    public static void fillBuffers(String primary, List<String> servers, Sql sql,
             Consumer<String[]> onPrimary) {
-        if (Long.parseLong(sql.apply(primary, "select pg_table_size('accounts')")) < GIGABYTE) {
+        if (Long.parseLong(sql.run(primary, "select pg_table_size('accounts')")) < GIGABYTE) {
             throw new AssertionError("the table has less than 1 GB");
         }
-        var file = sql.apply(primary, "drop table if exists padding; create unlogged table padding ();"
+        var file = sql.run(primary, "drop table if exists padding; create unlogged table padding ();"
                 + " select current_setting('data_directory') || '/' || pg_relation_filepath('padding')");
         onPrimary.accept(new String[]{"truncate", "--no-create", "--size", "" + GIGABYTE, file});
-        sql.apply(primary, "select pg_prewarm('padding')");
-        servers.forEach(address -> sql.apply(address, "select pg_prewarm('accounts')"));
-        var unused = sql.apply(primary, "select count(*) from pg_buffercache where relfilenode is null");
+        sql.run(primary, "select pg_prewarm('padding')");
+        servers.forEach(address -> sql.run(address, "select pg_prewarm('accounts')"));
+        var unused = sql.run(primary, "select count(*) from pg_buffercache where relfilenode is null");
         if (!unused.equals("0")) {
             throw new AssertionError(unused + " buffers are unused");
         }
         // The buffers stay resident, and no clone or rewind has to copy the file.
-        sql.apply(primary, "drop table padding");
+        sql.run(primary, "drop table padding");
     }
 }

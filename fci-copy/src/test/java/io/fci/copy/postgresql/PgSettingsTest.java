@@ -8,6 +8,7 @@ import io.fci.copy.testing.TestCopy;
 import io.fci.core.replication.PostgresGoal;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.PostgresSettings;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +56,7 @@ class PgSettingsTest {
     }
 
     @Test
-    void theCheckRefusesWhatPostgresqlWould() throws Exception {
+    void theCheckRefusesWhatPostgresqlWould() throws IOException, InterruptedException {
         group.createDatabase(n1);
         define(n1, Map.of("wrok_mem", "1MB"));
         assertThat(n1.checkLayout(true).output()).contains("refuses the parameters", "wrok_mem");
