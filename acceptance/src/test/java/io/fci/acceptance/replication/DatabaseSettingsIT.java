@@ -46,7 +46,7 @@ class DatabaseSettingsIT {
     void aValueThatPreventsAStartNeverStopsThePrimary() {
         db.explaining(() -> {
             long epoch = db.awaitComplete().epoch();
-            assertThat(lab.fci("set", "db", "work_mem=much").err()).contains("work_mem");
+            assertThat(lab.fci("set", "db", "work_mem=much", "--dry-run").err()).contains("work_mem");
             assertThat(lab.fci("set", "db", "shared_preload_libraries=missing").orFail().err())
                     .contains("restart pending for shared_preload_libraries");
             assertThat(lab.fci("restart", "db").err()).contains("last working settings");
