@@ -62,13 +62,31 @@ class DamagedFilesTest {
         }
     }
 
+    private Path damageSnapshot(NodeName node) throws IOException {
+        var snapshot = SnapshotDirectory.latestFile(log(node)).orElseThrow();
+        var bytes = Files.readAllBytes(snapshot);
+        bytes[bytes.length / 2] ^= 1;
+        return Files.write(snapshot, bytes);
+    }
+
+    @Test
+    void aVoterThatDiscardedItsLogElectsTheOnlyOtherRunningVoter() throws Exception {
+        lab.kill(N2);
+        lab.write(N3);
+        lab.kill(N1);
+        lab.restart(N3);
+        damageSnapshot(N2);
+
+        lab.start(N2);
+
+        lab.verify();
+    }
+
     @Test
     void aVoterWithADamagedSnapshotFetchesTheLogAndVotesAgain() throws Exception {
         lab.kill(N2);
-        var snapshot = SnapshotDirectory.latestFile(log(N2)).orElseThrow();
+        var snapshot = damageSnapshot(N2);
         var bytes = Files.readAllBytes(snapshot);
-        bytes[bytes.length / 2] ^= 1;
-        Files.write(snapshot, bytes);
 
         lab.start(N2);
 

@@ -49,7 +49,15 @@ final class SafeVotes {
         if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
             syncTermAndVote(division);
         }
-        return reply;
+        return countingDespiteEmptyLog(reply);
+    }
+
+    /// A candidate ignores the vote of a node without a log, which might have forgotten what it acknowledged. A node
+    /// with a floor has not, and the quorum may need it. Ratis counts a vote whose last entry has the default value.
+    private RequestVoteReplyProto countingDespiteEmptyLog(RequestVoteReplyProto reply) {
+        return reply.getLastEntry().getTerm() <= 0 && floor.filter(VoteFloor::isActive).isPresent()
+                ? reply.toBuilder().setLastEntry(TermIndexProto.getDefaultInstance()).build()
+                : reply;
     }
 
     /// Sends this node's request. A node below its floor sends it too, because the reply has the peer's last entry.

@@ -36,6 +36,10 @@ final class VoteFloor {
         update();
     }
 
+    boolean isActive() {
+        return active;
+    }
+
     synchronized boolean admits(TermIndex candidateLastEntry) {
         return !active || candidateLastEntry.compareTo(floor) >= 0;
     }
