@@ -10,6 +10,8 @@ import io.fci.consensus.ratis.settings.Timing;
 import io.fci.consensus.ratis.workaround.LogFiles;
 import io.fci.guard.protocol.Profile;
 import io.fci.transport.PeerNetwork;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -183,6 +186,18 @@ class FollowerProtocolTest {
         send(append("n3", 2, 0, 1).clearEntries().setLeaderCommit(5)).join();
         assertThat(send(append("n3", 2, 0, 1).setLeaderCommit(5)).join()).isEqualTo(AppendResult.SUCCESS);
         assertThat(division.getRaftLog().getLastEntryTermIndex()).isEqualTo(TermIndex.valueOf(2, 0));
+    }
+
+    @Test
+    void aStaleSnapshotChunkDoesNotBlockTheElectionTimer() {
+        var chunk = InstallSnapshotRequestProto.newBuilder().setServerRequest(from("n2")).setLeaderTerm(1);
+        chunk.getSnapshotChunkBuilder().setRequestIndex(3).setTermIndex(TermIndex.valueOf(1, 9).toProto());
+
+        assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(channel,
+                RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(), CallOptions.DEFAULT, chunk.build()))
+                .hasMessageContaining("chunk index 3");
+
+        assertThat(division.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp()).isZero();
     }
 
     @Test

@@ -1,11 +1,13 @@
 package io.fci.consensus.ratis.workaround;
 
 import io.fci.config.DurableFiles;
+import io.fci.consensus.ratis.workaround.RatisInternals.Method;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -147,6 +149,26 @@ final class SafeAppends {
     }
 
     synchronized InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+        try {
+            return installChunk(request);
+        } finally {
+            restartBlockedTimer(division(request.getServerRequest()));
+        }
+    }
+
+    /// A follower starts no election while Ratis counts a request as outstanding. Ratis never stops counting a stale
+    /// chunk, or an append that a snapshot has dropped. If that follower had the longest log, no node could lead.
+    private static void restartBlockedTimer(Division division) {
+        synchronized (division) {
+            var info = division.getInfo();
+            if (info.isAlive() && info.getRoleInfoProto().getFollowerInfo().getOutstandingOp() != 0) {
+                Method.CHANGE_TO_FOLLOWER.call(division, info.getCurrentTerm(), true, false, "snapshot",
+                        new AtomicBoolean());
+            }
+        }
+    }
+
+    private InstallSnapshotReplyProto installChunk(InstallSnapshotRequestProto request) throws IOException {
         var reply = server.installSnapshot(request);
         var chunk = request.getSnapshotChunk();
         if (reply.getResult() != InstallSnapshotResult.SUCCESS) {
