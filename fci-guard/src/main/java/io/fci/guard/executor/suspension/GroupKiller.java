@@ -47,6 +47,8 @@ public final class GroupKiller {
         var groups = epochs.all().stream().collect(Collectors.partitioningBy(this::needsPreparation));
         if (groups.get(true).isEmpty()) {
             stops.killAll();
+            // That freezes nothing, so a start that is in progress could still run its program.
+            groups.get(false).stream().filter(open -> open.lock().getReadLockCount() > 0).forEach(this::killNow);
             return;
         }
         groups.get(false).forEach(this::killNow);
