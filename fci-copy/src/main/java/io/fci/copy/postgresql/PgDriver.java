@@ -20,12 +20,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// Runs one copy of a PostgreSQL database through its stages, and holds what they share.
 public final class PgDriver implements CopyDriver {
-    /// How often a shutdown is checked for an archiver that holds it up. A quick one finishes within this time.
-    private static final long ARCHIVER_MILLIS = 200;
 
     final PgLayout layout;
     final String node;
@@ -41,7 +38,7 @@ public final class PgDriver implements CopyDriver {
     private Optional<DeclaredSlots> slots = Optional.empty();
     private PostgresGoal lastGoal = PostgresGoal.NONE;
     private Optional<PgArchive> archive = Optional.empty();
-    private OptionalLong unreportedTerm = OptionalLong.empty();
+    private Optional<PgShutdown> shutdown = Optional.empty();
 
     /// @param wake causes the next step at once
     public PgDriver(PgLayout layout, String node, CopyObservation seen, Runnable wake)
@@ -123,13 +120,7 @@ public final class PgDriver implements CopyDriver {
             return;
         }
         try {
-            var own = PgVolume.of(layout.data()).keySet();
-            for (var tablespace : source.tablespaces()) {
-                if (source.volumes().volumes().contains(tablespace.volume())
-                        && own.stream().noneMatch(link -> link.endsWith(tablespace.id()))) {
-                    data().volumes().prepare(tablespace.volume(), source.volumes());
-                }
-            }
+            data().volumes().prepareNewTablespaces(source);
         } catch (IOException e) {
             throw new CopyFailure("PostgreSQL has exited, and " + e.getMessage());
         }
@@ -261,6 +252,9 @@ public final class PgDriver implements CopyDriver {
     /// @param promotes whether the server becomes the goal's primary by itself; see [PgLowering]
     void launch(CopyGoal goal, PgConfig.Managed managed, boolean promotes) throws InterruptedException, CopyFailure {
         try {
+            if (data().volumes().areAccepted()) {
+                data().volumes().restoreMarks();
+            }
             var missing = data().volumes().markNew();
             if (missing.isPresent()) {
                 throw new CopyFailure(missing.get());
@@ -316,51 +310,24 @@ public final class PgDriver implements CopyDriver {
     /// @param endingTerm of an asynchronous primary, which reports its final position
     long shutDown(long limitMillis, long now, OptionalLong endingTerm, PgStage next)
             throws IOException, InterruptedException {
-        unreportedTerm = endingTerm;
+        var stopping = new PgShutdown(layout, server(), endingTerm);
+        shutdown = Optional.of(stopping);
         endChecks();
         seen.offer = Optional.empty();
         seen.primary = Optional.empty();
-        var stopping = server();
-        var checkedAt = new AtomicLong(now);
         enter((_, later) -> {
-            if (stopping.process.isAlive() && later - now < limitMillis) {
-                if (later - checkedAt.get() >= ARCHIVER_MILLIS) {
-                    checkedAt.set(later);
-                    hurry(stopping);
-                }
+            if (!stopping.advance(later - now, limitMillis, lastGoal.settings())) {
                 return BUSY_MILLIS;
             }
-            stopping.kill();
             server = Optional.empty();
-            noteFinalPosition();
+            shutdown = Optional.empty();
+            stopping.finalPosition().ifPresent(end -> seen.end = Optional.of(end));
             seen.run = CopyObservation.randomId();
             seen.enter(CopyReport.Phase.STARTING);
             return enter(next);
         });
-        stopping.shutDown();
+        server().shutDown();
         return 0;
-    }
-
-    private void hurry(PgServer stopping) throws IOException, InterruptedException {
-        if (!lastGoal.settings().slots().isEmpty()) {
-            stopping.abandonSlotClients();
-        }
-        stopping.abandonArchiver();
-    }
-
-    /// The checkpoint of a shutdown is the last record, so a standby that has a part of it has every commit.
-    private void noteFinalPosition() throws InterruptedException {
-        if (unreportedTerm.isEmpty()) {
-            return;
-        }
-        long term = unreportedTerm.getAsLong();
-        unreportedTerm = OptionalLong.empty();
-        try {
-            layout.shutdownCheckpoint().ifPresent(start -> seen.end = Optional
-                    .of(new FinalPosition(new CopyPosition(term, start + 1), FinalPosition.Persistence.ALWAYS)));
-        } catch (IOException e) {
-            System.err.println("fci-copy: the final position is unknown: " + e.getMessage());
-        }
     }
 
     void endChecks() throws InterruptedException {
@@ -379,18 +346,11 @@ public final class PgDriver implements CopyDriver {
         stage.leave();
         endChecks();
         if (server.isPresent()) {
+            var stopping = shutdown.orElseGet(() -> new PgShutdown(layout, server(), OptionalLong.empty()));
             server().shutDown();
-            // A node without a daemon stops its primary this way. A suspension uses up only one of these waits.
-            for (long waited = ARCHIVER_MILLIS; !server().process
-                    .awaitExit(ARCHIVER_MILLIS); waited += ARCHIVER_MILLIS) {
-                hurry(server());
-                if (server().isSynchronousPrimary && waited >= PgPrimary.SHUTDOWN_MILLIS) {
-                    System.err.println("fci-copy: the primary's shutdown takes too long; killing it");
-                    server().kill();
-                }
-            }
+            stopping.await(lastGoal.settings());
             server().config.files.discard();
-            noteFinalPosition();
+            stopping.finalPosition().ifPresent(end -> seen.end = Optional.of(end));
         }
         if (data.isPresent() && data().id().isPresent()) {
             PgServer.removeSlots(layout.data());

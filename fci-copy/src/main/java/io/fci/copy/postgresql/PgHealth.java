@@ -168,6 +168,7 @@ final class PgHealth {
             found.remarks.add(why);
         });
         var volumes = driver.data().volumes();
+        volumes.restoreMarks();
         found.trouble = volumes.markNew().orElse("");
         if (found.trouble.isEmpty()) {
             driver.seen.volumes = volumes.record();

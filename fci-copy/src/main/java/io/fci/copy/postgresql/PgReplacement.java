@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,6 +18,9 @@ import java.util.stream.Stream;
 /// Replaces a copy's files on all its volumes, and is the only code that erases them. Renames on several volumes are
 /// not atomic, so the data directory goes first and returns last: in between, the copy has no ID, and no server starts.
 final class PgReplacement {
+    private static final Duration MIN_EXPORT_TIMEOUT = Duration.ofMinutes(10);
+    private static final long MIN_EXPORT_BYTES_PER_SECOND = 1 << 20;
+
     private final PgLayout layout;
     private final PgData data;
     private final PgVolumes marks;
@@ -69,7 +73,7 @@ final class PgReplacement {
 
     /// Files that neither have this copy's mark nor belong to the data directory may be in use by another server.
     private void requireReplaceable() throws IOException {
-        var mounts = Mounts.read();
+        var mounts = MountTable.read();
         mounts.requireNoneIn(layout.entries());
         boolean other = holdsOtherData();
         var linked = PgVolume.of(layout.data()).values().stream().map(PgVolume::origin).toList();
@@ -122,7 +126,7 @@ final class PgReplacement {
     }
 
     private static void delete(List<Path> trees) throws IOException {
-        Mounts.read().requireNoneIn(trees);
+        MountTable.read().requireNoneIn(trees);
         for (var tree : trees) {
             PgData.deleteTree(tree);
         }
@@ -155,7 +159,7 @@ final class PgReplacement {
         if (holdsOtherData()) {
             throw new IOException(layout.data() + " is no longer this group's copy");
         }
-        Mounts.read().requireNoneIn(layout.entries());
+        MountTable.read().requireNoneIn(layout.entries());
     }
 
     private void moveDataTo(Path target) throws IOException {
@@ -260,9 +264,10 @@ final class PgReplacement {
         if (layout.isPinned() && Files.exists(inside)) {
             var partial = layout.home().resolve("export");
             delete(List.of(partial));
-            ToolRun.of(List.of("cp", "-aT", inside.toString(), partial.toString()), Map.of(), PgPrimary.UNBOUNDED)
+            var timeout = MIN_EXPORT_TIMEOUT.plusSeconds(PgData.size(List.of(inside)) / MIN_EXPORT_BYTES_PER_SECOND);
+            ToolRun.of(List.of("cp", "-aT", inside.toString(), partial.toString()), Map.of(), timeout)
                     .require();
-            ToolRun.of(List.of("sync", "-f", partial.toString()), Map.of(), PgPrimary.UNBOUNDED).require();
+            ToolRun.of(List.of("sync", "-f", partial.toString()), Map.of(), timeout).require();
             DurableFile.sync(partial);
             var aside = PgData.freeName(layout.home().resolve(PgVolume.ASIDE));
             PgData.move(partial, aside);

@@ -45,17 +45,42 @@ record PgVolumes(PgLayout layout, String owner) {
             } else if (!isMarked(volume)) {
                 problem = Optional
                         .of(volume.directory() + " does not hold this copy's " + (volume.isWal() ? "WAL" : "tablespace")
-                                + "; mount its volume, or run 'fci rebuild' if that is lost");
+                                + "; mount its volume, or run 'fci rebuild' if that is lost"
+                                + (lacksOnlyItsMark(volume, known)
+                                        ? "; if only " + volume.marker() + " was deleted, create "
+                                                + layout.home().resolve(ACCEPTED)
+                                        : ""));
             }
         }
         return problem;
+    }
+
+    /// Whether an operator has confirmed the host's mounts.
+    boolean areAccepted() {
+        return Files.exists(layout.home().resolve(ACCEPTED));
+    }
+
+    /// For volumes that a running server or an operator vouches for. A cleanup job may delete files that it does not
+    /// know.
+    void restoreMarks() throws IOException {
+        var known = recorded();
+        for (var volume : PgVolume.of(layout.data()).values()) {
+            if (lacksOnlyItsMark(volume, known)) {
+                mark(volume);
+            }
+        }
+    }
+
+    private static boolean lacksOnlyItsMark(PgVolume volume, VolumeList known) throws IOException {
+        return DurableFile.read(volume.marker()).isBlank() && !volume.entries().isEmpty()
+                && known.mountOf(volume.directory()).equals(Optional.of(MountTable.read().pointOf(volume.directory())));
     }
 
     /// Records the volumes of a copy that has them all, also where other copies can read that.
     ///
     /// @return a directory on each volume, in which a probe may write
     List<Path> record() throws IOException {
-        var table = Mounts.read();
+        var table = MountTable.read();
         var mounts = new LinkedHashMap<PgVolume, Path>();
         mounts.put(new PgVolume(layout.data(), VolumeList.DATA), table.pointOf(layout.data()));
         for (var volume : PgVolume.of(layout.data()).values()) {
@@ -95,20 +120,31 @@ record PgVolumes(PgLayout layout, String owner) {
     ///
     /// @param primary counts where this host has no record of its own
     void requireMounted(Path directory, Optional<VolumeList> primary) throws IOException {
-        if (Files.exists(layout.home().resolve(ACCEPTED))) {
+        if (areAccepted()) {
             return;
         }
         var evidence = new LinkedHashMap<Path, String>();
-        Mounts.configured(Path.of("/etc/fstab")).forEach(point -> evidence.put(point, "is in /etc/fstab"));
+        MountTable.configured(Path.of("/etc/fstab")).forEach(point -> evidence.put(point, "is in /etc/fstab"));
         recorded().mountOf(directory).ifPresentOrElse(point -> evidence.put(point, "was mounted before"),
                 () -> primary.flatMap(list -> list.mountOf(directory))
                         .ifPresent(point -> evidence.put(point, "is mounted on the primary")));
-        var table = Mounts.read();
+        var table = MountTable.read();
         for (var each : evidence.entrySet()) {
             if (table.lacks(each.getKey(), directory)) {
                 throw new IOException(
                         each.getKey() + " is not mounted, but " + each.getValue() + "; mount it, or create "
                                 + layout.home().resolve(ACCEPTED) + " if this host has no such volume");
+            }
+        }
+    }
+
+    /// Creates the directories of the primary's tablespaces that this copy lacks.
+    void prepareNewTablespaces(PgSource source) throws IOException {
+        var own = PgVolume.of(layout.data()).keySet();
+        for (var tablespace : source.tablespaces()) {
+            if (source.volumes().volumes().contains(tablespace.volume())
+                    && own.stream().noneMatch(link -> link.endsWith(tablespace.id()))) {
+                prepare(tablespace.volume(), source.volumes());
             }
         }
     }
@@ -119,7 +155,7 @@ record PgVolumes(PgLayout layout, String owner) {
         if (!isMarked(volume)) {
             requireMounted(directory, Optional.of(primary));
         }
-        if (!Files.isWritable(Mounts.existing(directory))) {
+        if (!Files.isWritable(MountTable.existing(directory))) {
             throw new IOException("the primary's " + (volume.isWal() ? "WAL" : "tablespace") + " needs the directory "
                     + directory + " here, owned by " + PgServer.USER);
         }

@@ -139,6 +139,26 @@ class PgVolumesTest {
     }
 
     @Test
+    void aDeletedMarkIsRestoredForARunningServerOrOnTheOperatorsWord() throws Exception {
+        startPrimary();
+        group.attach(n2.start());
+        var mark = n2.disk.resolve("wal/fci.pg_wal");
+        Files.delete(mark);
+        n2.await("restores the mark", _ -> Files.exists(mark));
+        n2.stop();
+
+        Files.delete(mark);
+        n2.start().order(group.follow());
+        assertThat(n2.awaitExit()).contains("accept-mounts");
+        assertThat(mark).doesNotExist();
+        Files.createFile(PgGroup.layout(n2).home().resolve("accept-mounts"));
+        group.commit();
+        group.attach(n2.start());
+
+        assertIntact(n2);
+    }
+
+    @Test
     void anUnmountedVolumeIsNeverEmpty() throws Exception {
         startPrimary();
         addTablespace(space);
