@@ -30,6 +30,8 @@ final class PgSettings {
     /// Those with which the present start has failed.
     private final Set<PostgresSettings> failed = new HashSet<>();
     private PostgresSettings started = PostgresSettings.NONE;
+    /// Read only after a failed start.
+    private Set<String> reloadable = Set.of();
 
     /// @param wanted by that generation of the group
     /// @param current in the server's files
@@ -67,7 +69,7 @@ final class PgSettings {
         if (wanted.equals(atStart)) {
             return false;
         }
-        var reloadable = layout.run(PgLayout.TOOL_TIMEOUT, "postgres", "--describe-config").lines()
+        reloadable = layout.run(PgLayout.TOOL_TIMEOUT, "postgres", "--describe-config").lines()
                 .map(line -> line.split("\t", 3))
                 .filter(words -> words.length == 3 && !words[1].equals("postmaster"))
                 .map(words -> words[0].toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
@@ -106,8 +108,9 @@ final class PgSettings {
         if (wanted.equals(choice.wanted())) {
             choice = new Choice(goal.generation(), wanted, current(), choice.works());
         } else if (!goal.defersSettings()) {
-            boolean works = load(wanted, server);
-            choice = new Choice(goal.generation(), wanted, works ? wanted : current(), works);
+            var next = preventsStart(wanted) ? merge(wanted, reloadable, started) : wanted;
+            boolean loaded = load(next, server);
+            choice = new Choice(goal.generation(), wanted, loaded ? next : current(), loaded && next.equals(wanted));
         }
         var text = Stream.of(started, current())
                 .map(each -> PostgresWire.encode(PostgresGoal.forCheck(each, false, "")) + "\n")
@@ -120,12 +123,18 @@ final class PgSettings {
         }
     }
 
+    /// Whether they still have the values that the present start had to give up, and that no reload would test.
+    private boolean preventsStart(PostgresSettings settings) {
+        return failed.contains(merge(started, reloadable, settings));
+    }
+
     private boolean load(PostgresSettings wanted, PgServer server) throws IOException, InterruptedException {
         boolean works = false;
         try {
             // With an error in the host's files, the server would ignore the reload.
             layout.setting("port");
             new PgSettingsCheck(layout).requireValid(wanted);
+            new PgSettingsCheck(layout).requireLoadableTls(current(), wanted);
             server.config.setSettings(wanted);
             server.signal("HUP");
             try (var session = server.connect(PgServer.TIMEOUT)) {
@@ -154,7 +163,9 @@ final class PgSettings {
 
     /// @param session opened after the last reload
     void readPendingRestart(PgSession session) throws IOException {
-        pendingRestart = session.query("select name from pg_settings where pending_restart").stream()
+        // The server keeps the flag of a line that was added and removed again.
+        pendingRestart = session.query("select name from pg_settings where pending_restart and (source ="
+                + " 'configuration file' or lower(name) in (select lower(name) from pg_file_settings))").stream()
                 .map(List::getFirst).toList();
     }
 

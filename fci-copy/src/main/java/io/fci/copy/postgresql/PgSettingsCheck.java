@@ -9,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Has this host's PostgreSQL check a group's settings, without its running server. The errors may quote values.
 record PgSettingsCheck(PgLayout layout) {
     static final int MIN_LOGICAL_VERSION = 17;
     private static final int MAX_QUOTED_LINES = 3;
+    private static final String PASSPHRASE_COMMAND = "ssl_passphrase_command";
 
     void requireValid(PostgresSettings settings) throws CopyFailure, IOException, InterruptedException {
         if (settings.parameters().isEmpty() && settings.hba().isEmpty()) {
@@ -39,12 +41,7 @@ record PgSettingsCheck(PgLayout layout) {
     /// Only a postmaster parses rules. With a control file alone, it gets past that, and its startup process fails.
     private void requireValidRules(List<String> rules, Path directory)
             throws CopyFailure, IOException, InterruptedException {
-        Files.createDirectory(directory.resolve("global"));
-        Files.createDirectory(directory.resolve("pg_notify"));
-        for (var name : List.of("PG_VERSION", "global/pg_control")) {
-            Files.copy(layout.data().resolve(name), directory.resolve(name));
-        }
-        Files.writeString(directory.resolve("postgresql.conf"), "");
+        prepare(directory, Map.of());
         var run = startWith(rules, directory);
         if (run.errors().contains("<startup>")) {
             return;
@@ -54,6 +51,51 @@ record PgSettingsCheck(PgLayout layout) {
         }
         throw new CopyFailure("PostgreSQL refuses the hba: "
                 + quote(run.errors().lines().filter(line -> line.contains("<F0000>")), directory));
+    }
+
+    /// A reload only logs a certificate or a cipher that it cannot load, and the next start then fails.
+    void requireLoadableTls(PostgresSettings current, PostgresSettings wanted)
+            throws CopyFailure, IOException, InterruptedException {
+        var tls = tlsOf(wanted);
+        if (tls.equals(tlsOf(current))) {
+            return;
+        }
+        var host = layout.withOverlay(layout.config());
+        for (var name : List.of("ssl", PASSPHRASE_COMMAND, "ssl_cert_file", "ssl_key_file")) {
+            tls.putIfAbsent(name, host.setting(name));
+        }
+        if (!tls.getOrDefault(PASSPHRASE_COMMAND, "").isEmpty()) {
+            // It may ask a person, or depend on the server's directory.
+            return;
+        }
+        tls.replaceAll((name, value) -> name.matches(".*_(file|dir)") && !value.isEmpty()
+                ? layout.data().resolve(value).toString()
+                : value);
+        var directory = Files.createTempDirectory("fci");
+        try {
+            prepare(directory, tls);
+            var errors = startWith(List.of("local all all reject"), directory).errors();
+            if (!errors.contains("<startup>")) {
+                throw new CopyFailure("PostgreSQL refuses the TLS settings: " + quote(errors.lines(), directory));
+            }
+        } finally {
+            PgData.deleteTree(directory);
+        }
+    }
+
+    private static Map<String, String> tlsOf(PostgresSettings settings) {
+        var tls = new TreeMap<>(settings.parameters());
+        tls.keySet().removeIf(name -> !name.matches("ssl(_\\w+)?"));
+        return tls;
+    }
+
+    private void prepare(Path directory, Map<String, String> parameters) throws IOException {
+        Files.createDirectory(directory.resolve("global"));
+        Files.createDirectory(directory.resolve("pg_notify"));
+        for (var name : List.of("PG_VERSION", "global/pg_control")) {
+            Files.copy(layout.data().resolve(name), directory.resolve(name));
+        }
+        Files.writeString(directory.resolve("postgresql.conf"), PgConfig.lines(parameters));
     }
 
     private ToolRun startWith(List<String> rules, Path directory) throws IOException, InterruptedException {

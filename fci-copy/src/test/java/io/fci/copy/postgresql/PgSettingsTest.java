@@ -99,6 +99,39 @@ class PgSettingsTest {
     }
 
     @Test
+    void aValueThatPreventedTheStartStaysRejectedUntilItChanges() throws Exception {
+        define(n1, Map.of("shared_preload_libraries", "missing"));
+        group.start(n1);
+
+        assertThat(load(Map.of("shared_preload_libraries", "missing", "work_mem", "5MB")).faults())
+                .containsExactly(CopyFacts.Fault.SETTINGS_REJECTED);
+        assertThat(group.sql(n1, "show work_mem")).isEqualTo("5MB");
+        assertThat(load(Map.of("work_mem", "5MB")).faults()).isEmpty();
+    }
+
+    @Test
+    void aWithdrawnValueNeedsNoRestart() throws Exception {
+        define(n1, Map.of("max_files_per_process", "900"));
+        group.start(n1);
+
+        assertThat(load(Map.of("huge_pages", "on")).settings().pendingRestart()).contains("huge_pages");
+        assertThat(load(Map.of()).settings().pendingRestart()).containsExactly("max_files_per_process");
+    }
+
+    @Test
+    void aCertificateThatCannotBeLoadedIsRejected() throws Exception {
+        group.start(n1);
+        var data = PgGroup.layout(n1).data();
+        Installation.run(Installation.asUser(), "openssl", "req", "-x509", "-nodes", "-newkey", "ed25519", "-subj",
+                "/CN=n1", "-keyout", data.resolve("server.key"), "-out", data.resolve("server.crt"));
+
+        assertThat(load(Map.of("ssl", "on")).faults()).isEmpty();
+        assertThat(load(Map.of("ssl", "on", "ssl_cert_file", "missing.crt")).faults())
+                .containsExactly(CopyFacts.Fault.SETTINGS_REJECTED);
+        assertThat(group.sql(n1, "show ssl_cert_file")).isEqualTo("server.crt");
+    }
+
+    @Test
     void alterSystemIsReported() throws Exception {
         group.start(n1);
         group.sql(n1, "alter system set work_mem = '9MB'");
