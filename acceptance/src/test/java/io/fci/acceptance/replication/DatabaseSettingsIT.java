@@ -183,6 +183,8 @@ class DatabaseSettingsIT {
                     copies -> copies.isOnline() && !copies.owner().equals(primary) && copies.is(primary, "IN_SYNC")
                             && copies.says("no valid certificate"));
             assertThat(lab.fci("move", "db", primary).err()).contains("TLS certificate");
+            assertThat(lab.fci("health").out()).contains("install a valid certificate on " + primary);
+            lab.fci("set", "db", "work_mem=5MB", "--dry-run").orFail();
             db.assertNoRowIsLost();
         });
     }

@@ -32,7 +32,7 @@ final class PgHostFiles {
     /// Leaves the data directory as it is.
     void save() throws IOException, InterruptedException {
         var data = layout.data();
-        if (!Files.exists(data.resolve("global/pg_control"))) {
+        if (PgData.list(data).isEmpty()) {
             return;
         }
         var paths = new TreeSet<Path>();

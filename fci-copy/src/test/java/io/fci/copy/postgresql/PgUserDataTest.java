@@ -135,6 +135,18 @@ class PgUserDataTest {
     }
 
     @Test
+    void aCloneKeepsTheCertificateInADirectoryWithoutData() throws Exception {
+        group.start(n1);
+        for (var copy : List.of(n1, n2)) {
+            var data = Files.createDirectories(PgGroup.layout(copy).data());
+            Files.writeString(data.resolve("server.crt"), copy.name);
+            Installation.giveToUser(data);
+        }
+        group.attach(n2.start());
+        assertThat(PgGroup.layout(n2).data().resolve("server.crt")).hasContent("n2");
+    }
+
+    @Test
     void aReadOnlyPrimarySaysSoAndStillPassesItsCheck() throws Exception {
         PgGroup.set(n1, "default_transaction_read_only = on");
         group.createDatabase(n1);

@@ -11,6 +11,7 @@ import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
@@ -19,6 +20,7 @@ import io.fci.core.state.Ownership;
 import io.fci.core.state.PauseState;
 import io.fci.core.state.ResourceState;
 import io.fci.core.state.State;
+import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.Overlooked;
 import io.fci.core.wording.Wording;
@@ -253,6 +255,9 @@ final class GroupProblems {
     }
 
     private String remedy(CopyView copy) {
+        if (CopyStates.hasFault(state, group, copy.node(), CopyFacts.Fault.CERTIFICATE_REJECTED)) {
+            return "install a valid certificate on " + copy.node() + ", and reload its server";
+        }
         if (!copy.volumeWorks()) {
             return "repair the data volume on " + copy.node();
         }

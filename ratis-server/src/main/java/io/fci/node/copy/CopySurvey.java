@@ -74,6 +74,9 @@ public final class CopySurvey implements AutoCloseable {
         var stored = state.group(name);
         var source = Optional.of(spec.replicated().orElseThrow().policy().dataFrom())
                 .filter(_ -> stored.filter(group -> group.replication().isAdopted()).isEmpty());
+        // One expired certificate must not block every other change.
+        boolean changesTls = !stored.flatMap(group -> group.spec().replicated()).map(Replicated::tls)
+                .equals(spec.replicated().map(Replicated::tls));
         var asked = new TreeMap<NodeName, CompletableFuture<Optional<InspectLayoutReply>>>();
         for (var node : state.nodes().values()) {
             if (node.isUp() && node.mayHost(spec) && stored.filter(group -> group.spec().lists(node.name())
@@ -82,7 +85,7 @@ public final class CopySurvey implements AutoCloseable {
                         .addAllArguments(copy.command().subList(1, copy.command().size()))
                         .setUser(copy.user().orElseThrow())
                         .setGoal(PostgresWire.encode(PostgresGoal.forCheck(spec.replicated().orElseThrow().settings(),
-                                accepted.reuseStandbys(), Node.Addresses.host(node.addresses().raft()))))
+                                accepted.reuseStandbys(), changesTls ? Node.Addresses.host(node.addresses().raft()) : "")))
                         .setSource(source.equals(Optional.of(node.name())))
                         .setRunning(stored.flatMap(group -> ChildGroups.on(state, group, node.name()))
                                 .flatMap(Group::owner).isPresent())
@@ -102,6 +105,8 @@ public final class CopySurvey implements AutoCloseable {
         }
         return objections;
     }
+
+    
 
     /// The copies repeat these checks before the adoption.
     static List<String> losses(NodeName source, Map<NodeName, InspectLayoutReply> replies, List<NodeName> silent,
