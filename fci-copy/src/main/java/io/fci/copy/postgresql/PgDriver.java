@@ -23,6 +23,9 @@ import java.util.OptionalLong;
 
 /// Runs one copy of a PostgreSQL database through its stages, and holds what they share.
 public final class PgDriver implements CopyDriver {
+    /// A copy that cannot start stays this long, so that the log gets the data ID that `fci rebuild` needs.
+    private static final long REPORT_MILLIS = 2_000;
+
 
     final PgLayout layout;
     final String node;
@@ -193,7 +196,16 @@ public final class PgDriver implements CopyDriver {
         if (seen.dataId.isEmpty()) {
             return IDLE_MILLIS;
         }
-        start(goal, PgConfig.Managed.SEALED);
+        try {
+            start(goal, PgConfig.Managed.SEALED);
+        } catch (CopyFailure e) {
+            return enter((_, later) -> {
+                if (later - now < REPORT_MILLIS) {
+                    return IDLE_MILLIS;
+                }
+                throw e;
+            });
+        }
         return enter(new PgStartup(this));
     }
 

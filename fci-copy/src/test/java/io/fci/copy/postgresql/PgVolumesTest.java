@@ -172,6 +172,7 @@ class PgVolumesTest {
 
         mounts.get(n2).unmount(space);
         n2.start().order(group.follow());
+        n2.await("reports its data", status -> status.dataId().equals(id));
         assertThat(n2.awaitExit()).contains("mount its volume");
         n2.start().orderDiscarding(id, group.follow());
         assertThat(n2.await("waits", status -> status.details().note().contains("was mounted before")).dataId())
