@@ -147,6 +147,18 @@ class DatabaseSettingsIT {
         });
     }
 
+    private static void assertParametersCannotBreakTls(String primary) {
+        assertThat(lab.fci("set", "db", "ssl_cert_file=/etc/postgresql/" + db.version + "/main/self-signed").err())
+                .contains("not in force: ssl_cert_file");
+        assertThat(db.sql(primary, "show ssl_cert_file")).endsWith("/main/crt");
+
+        lab.fci("set", "db", "ssl=on", "--unset", "ssl_cert_file").orFail();
+        db.sh(primary, "echo ssl = off >> /etc/postgresql/" + db.version + "/main/conf.d/tls.conf");
+        eventually("TLS cannot be turned off", GroupCopies.LIMIT,
+                () -> lab.fci("set", "db", "--unset", "ssl", "--dry-run").err(),
+                text -> text.contains("tls_ca_file needs ssl = on"));
+    }
+
     private static void issueCertificate(String node, String address) {
         db.sh(node, """
                 cd %s
@@ -154,6 +166,7 @@ class DatabaseSettingsIT {
                 [ -e ca.pem ] || openssl req -x509 $key -subj /CN=ca -keyout ca.key -out ca.pem
                 openssl req -x509 $key -subj /CN=db -CA ca.pem -CAkey ca.key -addext subjectAltName=IP:%s \\
                   -keyout $etc/key -out $etc/crt
+                openssl req -x509 -key $etc/key -subj /CN=other -out $etc/self-signed
                 chown postgres $etc/key
                 printf "ssl = on\\nssl_cert_file = '$etc/crt'\\nssl_key_file = '$etc/key'\\n" > $etc/conf.d/tls.conf
                 """.formatted(lab.file(""), db.version, address));
@@ -166,24 +179,26 @@ class DatabaseSettingsIT {
         db.explaining(() -> {
             db.awaitComplete();
             List.of("n1", "n2").forEach(node -> issueCertificate(node, lab.plan.address(node)));
+            issueCertificate("n3", lab.plan.address("n1"));
             var file = db.definition(
                     db.cluster() + ", parameters: {max_connections: 60}, tls_ca_file: " + lab.file("ca.pem"),
                     "data_from: n1");
             // A host that is slow to answer is left out.
-            eventually("another CA's certificate is refused", GroupCopies.LIMIT,
+            eventually("another host's certificate is refused", GroupCopies.LIMIT,
                     () -> lab.fci("update", "-f", file, "--allow-disruption", "--dry-run").err(),
                     text -> text.contains("n3 cannot have a copy: its server has no valid certificate"));
             issueCertificate("n3", lab.plan.address("n3"));
             lab.fci("update", "-f", file, "--allow-disruption").orFail();
 
             var primary = db.awaitComplete().owner();
+            assertParametersCannotBreakTls(primary);
             issueCertificate(primary, db.address);
             db.sql(primary, "select pg_terminate_backend(pid) from pg_stat_replication");
             db.await("the standbys refuse it, and one takes over",
                     copies -> copies.isOnline() && !copies.owner().equals(primary) && copies.is(primary, "IN_SYNC")
                             && copies.says("no valid certificate"));
             assertThat(lab.fci("move", "db", primary).err()).contains("TLS certificate");
-            assertThat(lab.fci("health").out()).contains("install a valid certificate on " + primary);
+            assertThat(lab.fci("status").out()).contains("install a valid certificate on " + primary);
             lab.fci("set", "db", "work_mem=5MB", "--dry-run").orFail();
             db.assertNoRowIsLost();
         });

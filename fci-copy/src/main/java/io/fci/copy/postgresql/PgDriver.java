@@ -26,7 +26,6 @@ public final class PgDriver implements CopyDriver {
     /// A copy that cannot start stays this long, so that the log gets the data ID that `fci rebuild` needs.
     private static final long REPORT_MILLIS = 2_000;
 
-
     final PgLayout layout;
     final String node;
     final CopyObservation seen;

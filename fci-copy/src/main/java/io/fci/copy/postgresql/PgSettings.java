@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -109,7 +110,7 @@ final class PgSettings {
             choice = new Choice(goal.generation(), wanted, current(), choice.works());
         } else if (!goal.defersSettings()) {
             var next = preventsStart(wanted) ? merge(wanted, reloadable, started) : wanted;
-            boolean loaded = load(next, server);
+            boolean loaded = load(next, server, goal.address());
             choice = new Choice(goal.generation(), wanted, loaded ? next : current(), loaded && next.equals(wanted));
         }
         var text = Stream.of(started, current())
@@ -128,16 +129,25 @@ final class PgSettings {
         return failed.contains(merge(started, reloadable, settings));
     }
 
-    private boolean load(PostgresSettings wanted, PgServer server) throws IOException, InterruptedException {
+    private boolean load(PostgresSettings wanted, PgServer server, String address)
+            throws IOException, InterruptedException {
         boolean works = false;
         try {
             // With an error in the host's files, the server would ignore the reload.
             layout.setting("port");
             new PgSettingsCheck(layout).requireValid(wanted);
-            new PgSettingsCheck(layout).requireLoadableTls(current(), wanted);
+            boolean changesTls = !PgSettingsCheck.tlsOf(wanted).equals(PgSettingsCheck.tlsOf(current()));
+            if (changesTls) {
+                new PgSettingsCheck(layout).requireLoadableTls(wanted);
+            }
             server.config.setSettings(wanted);
             server.signal("HUP");
             try (var session = server.connect(PgServer.TIMEOUT)) {
+                var refusal = changesTls ? PgTls.refusal(layout, address, server.port) : Optional.<String>empty();
+                if (refusal.isPresent()) {
+                    // Open streams would continue, and no standby could follow the next primary.
+                    throw new CopyFailure(refusal.get());
+                }
                 // Only the running server knows the parameters of its extensions.
                 works = session.query("select lower(f.name) from pg_file_settings f join pg_settings s "
                         + " on lower(s.name) = lower(f.name)"

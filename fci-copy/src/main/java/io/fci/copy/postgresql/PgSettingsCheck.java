@@ -54,12 +54,8 @@ record PgSettingsCheck(PgLayout layout) {
     }
 
     /// A reload only logs a certificate or a cipher that it cannot load, and the next start then fails.
-    void requireLoadableTls(PostgresSettings current, PostgresSettings wanted)
-            throws CopyFailure, IOException, InterruptedException {
-        var tls = tlsOf(wanted);
-        if (tls.equals(tlsOf(current))) {
-            return;
-        }
+    void requireLoadableTls(PostgresSettings settings) throws CopyFailure, IOException, InterruptedException {
+        var tls = tlsOf(settings);
         var host = layout.withOverlay(layout.config());
         for (var name : List.of("ssl", PASSPHRASE_COMMAND, "ssl_cert_file", "ssl_key_file")) {
             tls.putIfAbsent(name, host.setting(name));
@@ -83,7 +79,7 @@ record PgSettingsCheck(PgLayout layout) {
         }
     }
 
-    private static Map<String, String> tlsOf(PostgresSettings settings) {
+    static Map<String, String> tlsOf(PostgresSettings settings) {
         var tls = new TreeMap<>(settings.parameters());
         tls.keySet().removeIf(name -> !name.matches("ssl(_\\w+)?"));
         return tls;
@@ -119,6 +115,10 @@ record PgSettingsCheck(PgLayout layout) {
     void requireFeatures(PostgresSettings settings) throws CopyFailure, IOException, InterruptedException {
         if (layout.tls().isVerified() && !Files.isReadable(Path.of(layout.tls().caFile()))) {
             throw new CopyFailure(PgServer.USER + " cannot read " + layout.tls().caFile());
+        }
+        if (layout.tls().isVerified() && Files.exists(layout.config()) && !settings.parameters().containsKey("ssl")
+                && layout.setting("ssl").equals("off")) {
+            throw new CopyFailure("tls_ca_file needs ssl = on, in the parameters or in " + layout.config());
         }
         if (settings.hasLogicalSlots() && layout.version() < MIN_LOGICAL_VERSION) {
             throw new CopyFailure("logical slots fail over only from PostgreSQL " + MIN_LOGICAL_VERSION);

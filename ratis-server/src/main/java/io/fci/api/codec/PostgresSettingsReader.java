@@ -39,10 +39,11 @@ final class PostgresSettingsReader {
     static PostgresSettings read(String field, io.fci.v1.Postgresql given) {
         var settings = new PostgresSettings(new TreeMap<>(given.getParametersMap()), given.getHbaList(),
                 slots(field + ".slots", given), cloneRate(field + ".clone_rate", given.getCloneRate()));
-        if (settings.texts().stream().mapToLong(text -> text.getBytes(UTF_8).length + BYTES_PER_TEXT)
-                .sum() > MAX_BYTES) {
-            throw Malformed.field(field, "parameters, hba and slots take more than " + (MAX_BYTES >> 10)
-                    + " KiB; keep the rest in the hosts' files");
+        long bytes = settings.texts().stream().mapToLong(text -> text.getBytes(UTF_8).length + BYTES_PER_TEXT).sum();
+        if (bytes > MAX_BYTES) {
+            throw Malformed.field(field,
+                    "parameters, hba and slots take " + bytes + " bytes, more than " + (MAX_BYTES >> 10)
+                            + " KiB; keep the rest in the hosts' files");
         }
         var seen = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         settings.parameters().forEach((name, value) -> {

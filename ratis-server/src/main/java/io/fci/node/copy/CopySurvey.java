@@ -85,7 +85,8 @@ public final class CopySurvey implements AutoCloseable {
                         .addAllArguments(copy.command().subList(1, copy.command().size()))
                         .setUser(copy.user().orElseThrow())
                         .setGoal(PostgresWire.encode(PostgresGoal.forCheck(spec.replicated().orElseThrow().settings(),
-                                accepted.reuseStandbys(), changesTls ? Node.Addresses.host(node.addresses().raft()) : "")))
+                                accepted.reuseStandbys(),
+                                changesTls ? Node.Addresses.host(node.addresses().raft()) : "")))
                         .setSource(source.equals(Optional.of(node.name())))
                         .setRunning(stored.flatMap(group -> ChildGroups.on(state, group, node.name()))
                                 .flatMap(Group::owner).isPresent())
@@ -105,8 +106,6 @@ public final class CopySurvey implements AutoCloseable {
         }
         return objections;
     }
-
-    
 
     /// The copies repeat these checks before the adoption.
     static List<String> losses(NodeName source, Map<NodeName, InspectLayoutReply> replies, List<NodeName> silent,
