@@ -1,23 +1,20 @@
 package io.fci.http;
 
+import io.fci.api.codec.ByteSizes;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Names;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.status.GroupStates;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.regex.Pattern;
 
 /// `/livez`, `/readyz`, `/owner/GROUP` and `/standby/GROUP`. They need no credentials, so an unknown group looks like
 /// one that runs elsewhere.
 final class HealthEndpoints {
     static final String OWNER = "/owner/";
     static final String STANDBY = "/standby/";
-    private static final Pattern SIZE = Pattern.compile("(?i)([0-9]{1,18})([KMG]?)B?");
     static final HttpReply NOT_OWNER = HttpReply.text(503, "not the owner");
 
     private final HttpService.Backend backend;
@@ -54,20 +51,14 @@ final class HealthEndpoints {
 
     /// A misspelt limit is an error, because ignoring it would send clients to a stale standby.
     HttpReply standby(String group, Map<String, List<String>> query) {
-        var size = SIZE.matcher(String.join(",", query.getOrDefault("max_lag", List.of())));
-        if (!query.isEmpty() && (query.size() > 1 || !size.matches())) {
+        var maxLag = ByteSizes.parse(String.join(",", query.getOrDefault("max_lag", List.of())));
+        if (!query.isEmpty() && (query.size() > 1 || maxLag.isEmpty())) {
             return HttpReply.text(400, "the only parameter is max_lag, a size like 16MB");
         }
-        var maxLag = query.isEmpty() ? OptionalLong.empty() : OptionalLong.of(bytes(size.group(1), size.group(2)));
         return Names.isLabel(group) && backend.servesReads().test(new GroupName(group), maxLag)
                 && hasLease(new GroupName(group).on(backend.config().node()))
                         ? HttpReply.text(200, "standby")
                         : HttpReply.text(503, "not a current standby");
-    }
-
-    private static long bytes(String number, String unit) {
-        int shift = 10 * List.of("", "K", "M", "G").indexOf(unit.toUpperCase(Locale.ROOT));
-        return Math.min(Long.parseLong(number), Long.MAX_VALUE >> shift) << shift;
     }
 
     /// Asks the guard every time, and blocks for that. An earlier answer cannot be reused: a guard that has stopped

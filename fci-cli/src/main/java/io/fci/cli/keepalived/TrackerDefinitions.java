@@ -19,7 +19,8 @@ final class TrackerDefinitions {
     private static final int MAX_THRESHOLD = 1000;
     private static final int PROCESS_NAME_LENGTH = 15;
     private static final Pattern READ_ONLY = Pattern.compile(
-            "(/usr/bin/env |\\S*/)((killall|pkill) -0|pidof|pgrep|curl|wget|nc|ping|dig|test|systemctl( -\\S+)* is-active) ");
+            "(/usr/bin/env |\\S*/)((killall|pkill) -0|pidof|pgrep|curl|wget|nc|ping|dig|test"
+                    + "|systemctl( -\\S+)*+ is-active) ");
 
     private TrackerDefinitions() {}
 

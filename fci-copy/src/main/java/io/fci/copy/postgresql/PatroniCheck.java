@@ -18,7 +18,7 @@ record PatroniCheck(Path root, Path data) {
     private static final List<String> UNIT_PATH = List.of("etc/systemd/system", "run/systemd/system",
             "usr/lib/systemd/system", "lib/systemd/system");
     private static final Pattern COMMAND = Pattern
-            .compile("(?:\\S*python[0-9.]* (?:-\\S+ )*)?(?:\\S*/)?patroni(?:\\.py)?(?: +(.*))?");
+            .compile("(?:\\S*python[0-9.]* (?:-\\S+ )*+)?(?:\\S*/)?patroni(?:\\.py)?(?: +(.*))?");
     private static final Pattern DATA_DIRECTORY = Pattern
             .compile("(?m)^\\s*data_dir:\\s*[\"']?(/[^\"'#\\s\\x00]*)[\"']?\\s*(#.*)?$");
 

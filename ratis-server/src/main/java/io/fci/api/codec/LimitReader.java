@@ -15,8 +15,6 @@ final class LimitReader {
 
     private static final String INFINITY = "infinity";
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
-    private static final Pattern BYTES = Pattern.compile("([0-9]{1,18})([KMGT]?)");
-    private static final String UNITS = "KMGT";
 
     private LimitReader() {}
 
@@ -64,26 +62,18 @@ final class LimitReader {
     }
 
     static long bytes(String field, String what, String text) {
-        var typed = BYTES.matcher(text);
-        if (typed.matches()) {
-            long number = Long.parseLong(typed.group(1));
-            int shift = typed.group(2).isEmpty() ? 0 : 10 * (UNITS.indexOf(typed.group(2)) + 1);
-            if (number <= Long.MAX_VALUE - 1 >> shift) {
-                return number << shift;
-            }
-        }
-        throw Malformed.field(field, what + " '" + Names.abbreviate(text)
-                + "' is not a size in bytes; write it like 2G, 512M or 65536");
+        return ByteSizes.parse(text).orElseThrow(() -> Malformed.field(field,
+                what + " '" + Names.abbreviate(text) + "' is not a size in bytes; write it like 2G, 512M or 65536"));
     }
 
     /// The shortest text that says the same.
     static String bytes(long number) {
         int unit = 0;
         long left = number;
-        while (unit < UNITS.length() && left > 0 && left % 1_024 == 0) {
+        while (unit < ByteSizes.UNITS.length() && left > 0 && left % 1_024 == 0) {
             left /= 1_024;
             unit++;
         }
-        return left + (unit == 0 ? "" : UNITS.substring(unit - 1, unit));
+        return left + (unit == 0 ? "" : ByteSizes.UNITS.substring(unit - 1, unit));
     }
 }

@@ -86,9 +86,17 @@ final class ProcessReader {
     }
 
     static void bounded(String field, String what, String text) {
+        bounded(field, what, text, "put it into a file");
+    }
+
+    static void boundedPath(String field, String what, String path) {
+        bounded(field, what, path, "use a shorter path");
+    }
+
+    private static void bounded(String field, String what, String text, String advice) {
         if (text.length() > MOST_ARGUMENT) {
             throw Malformed.field(field, what + " has " + text.length() + " characters; the maximum is " + MOST_ARGUMENT
-                    + ", put it into a file");
+                    + ", " + advice);
         }
         if (text.indexOf('\0') >= 0) {
             throw Malformed.field(field, what + " has a NUL character, which cannot be passed to a process; remove it");
@@ -110,7 +118,7 @@ final class ProcessReader {
         if (directory.isEmpty()) {
             return Optional.empty();
         }
-        bounded(field, "the working directory", directory);
+        boundedPath(field, "the working directory", directory);
         if (!directory.startsWith("/")) {
             throw Malformed.field(field, "working directory '" + Names.abbreviate(directory)
                     + "' is not absolute; start it with '/'");

@@ -98,9 +98,9 @@ final class ReplicationReader {
 
     /// These paths go into configuration files, and other paths are derived from them.
     private static String path(String field, String given) {
-        ProcessReader.bounded(field, "the path", given);
+        ProcessReader.boundedPath(field, "the path", given);
         var path = given.replaceAll("/+", "/").replaceFirst("(?<=.)/$", "");
-        if (!path.isEmpty() && !path.matches("(/(?!\\.\\.?(/|$))[^/\\p{Cntrl}'\"\\\\]+)+")) {
+        if (!path.isEmpty() && !path.matches("(/(?!\\.\\.?(/|$))[^/\\p{Cntrl}'\"\\\\]++)++")) {
             throw Malformed.field(field, "path '" + Names.abbreviate(given) + "' is not valid: give an absolute path"
                     + " without '..', quotes or backslashes");
         }

@@ -31,7 +31,7 @@ final class NameLedger {
 
     private static final Logger LOG = LoggerFactory.getLogger(NameLedger.class);
     private static final Pattern LINE = Pattern
-            .compile("((?:[a-z0-9_-]{1,63}\\.)+[a-z0-9_-]{1,63}) (\\p{Graph}{1,64})");
+            .compile("((?:[a-z0-9_-]{1,63}\\.)++[a-z0-9_-]{1,63}) (\\p{Graph}{1,64})");
     private static final int MAX_LINE_LENGTH = 320;
     private static final long MAX_FILE_BYTES = 64 << 20;
     private static final Duration MAX_SAVE_WAIT = Duration.ofMillis(100);
