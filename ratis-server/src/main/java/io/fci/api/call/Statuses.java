@@ -16,6 +16,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -27,6 +28,8 @@ public final class Statuses {
     static final String DOMAIN = "fci";
 
     private static final String PREFIX = "ERROR_REASON_";
+    /// For clients that cannot decode `google.rpc.Status`.
+    private static final Metadata.Key<String> REASON = Metadata.Key.of("fci-reason", Metadata.ASCII_STRING_MARSHALLER);
     /// The fact which says that no attempt with the request's ID has been or will be applied.
     private static final String FINAL = "final";
 
@@ -68,7 +71,9 @@ public final class Statuses {
             // What a caller can do without first is the same sentence once more.
             details = details(reason, "", facts, field);
         }
-        return Trailers.fit(message, details) ? thrown(message, details) : shortened(reason, message, facts, field);
+        return Trailers.fit(message, details)
+                ? thrown(reason, message, details)
+                : shortened(reason, message, facts, field);
     }
 
     private static StatusRuntimeException shortened(ErrorReason reason, String message, Map<String, String> facts,
@@ -82,14 +87,16 @@ public final class Statuses {
             var beginning = Trailers.shortened(message, most);
             var details = details(reason, "", cut, field);
             if (Trailers.fit(beginning, details) || most <= SHORT) {
-                return thrown(beginning, details);
+                return thrown(reason, beginning, details);
             }
         }
     }
 
-    private static StatusRuntimeException thrown(String message, com.google.rpc.Status details) {
+    private static StatusRuntimeException thrown(ErrorReason reason, String message, com.google.rpc.Status details) {
         var status = StatusProto.toStatusRuntimeException(details);
-        return status.getStatus().withDescription(message).asRuntimeException(status.getTrailers());
+        var trailers = Objects.requireNonNull(status.getTrailers());
+        trailers.put(REASON, reason.name().substring(PREFIX.length()));
+        return status.getStatus().withDescription(message).asRuntimeException(trailers);
     }
 
     /// @param message as the details repeat it

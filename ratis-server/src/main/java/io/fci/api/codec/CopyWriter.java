@@ -4,6 +4,7 @@ import io.fci.core.explain.CopySummary;
 import io.fci.core.explain.CopyView;
 import io.fci.core.placement.RollingUpdate;
 import io.fci.core.replication.CopyLag;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
@@ -19,6 +20,8 @@ public final class CopyWriter {
         for (var copy : CopyView.of(state, group)) {
             status.addCopiesBuilder().setNode(ApiNames.of(copy.node())).setInSync(copy.inSync())
                     .setDetail(copy.detail())
+                    .setEpoch(ChildGroups.on(state, group, copy.node()).flatMap(Group::owner)
+                            .map(owner -> owner.epoch()).orElse(0L))
                     .addAllPendingRestart(CopySettings.pendingRestart(state, group, copy.node()))
                     .setSettings(io.fci.v1.CopyStatus.Settings.valueOf("SETTINGS_"
                             + CopySettings.of(state, group, copy.node()).map(Enum::name).orElse("UNSPECIFIED")))
