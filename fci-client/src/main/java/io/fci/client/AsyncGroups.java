@@ -18,8 +18,10 @@ import io.fci.v1.RenameGroupRequest;
 import io.fci.v1.TakeGroupOfflineRequest;
 import io.fci.v1.UpdateGroupRequest;
 import io.fci.v1.ValidateGroupResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -286,6 +288,25 @@ public final class AsyncGroups {
     public CompletableFuture<Optional<OperationHandle>> clear(String name,
             Consumer<ClearGroupFailuresRequest.Builder> settings) {
         return calls.async(groups.clearAction(name, settings));
+    }
+
+    /// Asynchronous form of [Groups#awaitInSync(String, Duration)].
+    ///
+    /// @param name the group's name
+    /// @param atMost the timeout
+    /// @return a future of the group
+    public CompletableFuture<Group> awaitInSync(String name, Duration atMost) {
+        return calls.async(new SyncWait(groups.getAction(name), OptionalInt.empty(), atMost));
+    }
+
+    /// Asynchronous form of [Groups#awaitInSync(String, int, Duration)].
+    ///
+    /// @param name the group's name
+    /// @param copies how many must be in sync, including the primary
+    /// @param atMost the timeout
+    /// @return a future of the group
+    public CompletableFuture<Group> awaitInSync(String name, int copies, Duration atMost) {
+        return calls.async(new SyncWait(groups.getAction(name), OptionalInt.of(copies), atMost));
     }
 
     /// Asynchronous form of [Groups#rebuildCopy(String, String, Consumer)].

@@ -10,6 +10,7 @@ import io.fci.v1.Ipv6TunnelAddress;
 import io.fci.v1.NetworkName;
 import io.fci.v1.Postgresql;
 import io.fci.v1.Process;
+import io.fci.v1.Replicated;
 import io.fci.v1.Replication;
 import io.fci.v1.Requirement;
 import io.fci.v1.Resource;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Builds the classic failover cluster instance: addresses, a network name that depends on all of them, and what clients
 /// use, which depends on the name or, without one, on all addresses. Anything beyond it
@@ -106,11 +108,18 @@ public final class FailoverInstance {
     }
 
     /// Something that clients use. Depends on the network name (without one, on all addresses) unless it says what it
-    /// depends on, and gets a name if it has none.
+    /// depends on, and gets a name if it has none. For a `postgresql` or `replicated` resource, the addresses depend on
+    /// it instead.
     public FailoverInstance resource(Resource resource) {
-        clients.add(resource.getId().isEmpty()
-                ? resource.toBuilder().setId(numbered(kind(resource), clients)).build()
-                : resource);
+        var named = resource.getId().isEmpty()
+                ? resource.toBuilder().setId(numbered(kind(resource),
+                        Stream.concat(clients.stream(), role.stream()).toList())).build()
+                : resource;
+        if (role.isEmpty() && (named.hasPostgresql() || named.hasReplicated())) {
+            role = Optional.of(named);
+        } else {
+            clients.add(named);
+        }
         return this;
     }
 
@@ -120,6 +129,33 @@ public final class FailoverInstance {
     /// @param replication at least `data_from`
     public FailoverInstance postgresql(Postgresql postgresql, Replication replication) {
         role = Optional.of(Resource.newBuilder().setId("pg").setPostgresql(postgresql).build());
+        return replication(replication);
+    }
+
+    /// Like [#postgresql(Postgresql, Replication)], with the default settings.
+    ///
+    /// @param cluster in Debian's layout, such as `15/main`
+    /// @param dataFrom the node whose data the others copy
+    public FailoverInstance postgresql(String cluster, String dataFrom) {
+        return postgresql(Postgresql.newBuilder().setCluster(cluster).build(),
+                Replication.newBuilder().setDataFrom(dataFrom).build());
+    }
+
+    /// Like [#postgresql(Postgresql, Replication)], for a server that a driver program controls. The resource is called
+    /// `server`.
+    public FailoverInstance replicated(Replicated server, Replication replication) {
+        return resource(Resource.newBuilder().setId("server").setReplicated(server).build()).replication(replication);
+    }
+
+    /// Like [#replicated], with FCI's driver for Redis.
+    ///
+    /// @param replication at least `data_from` and `allow_data_loss`, because Redis replicates asynchronously
+    public FailoverInstance redis(Process server, Replication replication) {
+        return replicated(Replicated.newBuilder().addDriver("redis").setProcess(server).build(), replication);
+    }
+
+    /// Sets the policy for a `postgresql` or `replicated` [#resource].
+    public FailoverInstance replication(Replication replication) {
         group.getSpecBuilder().setReplication(replication);
         return this;
     }
@@ -151,6 +187,18 @@ public final class FailoverInstance {
     public FailoverInstance requiresGroup(String name) {
         return requires(Requirement.newBuilder()
                 .setGroup(Requirement.OnlineGroup.newBuilder().setName(name).setAnywhere(true)).build());
+    }
+
+    /// Runs the group only on a node where a copy of an every-node group is online, like `--require local:NAME`.
+    public FailoverInstance requiresLocalCopy(String name) {
+        return requires(Requirement.newBuilder().setGroup(Requirement.OnlineGroup.newBuilder().setName(name)).build());
+    }
+
+    /// Runs the group beside an in-sync standby of a replicated group, or beside its primary if there is none, like
+    /// `--require standby:NAME`.
+    public FailoverInstance requiresStandby(String name) {
+        return requires(Requirement.newBuilder()
+                .setGroup(Requirement.OnlineGroup.newBuilder().setName(name).setStandby(true)).build());
     }
 
     public FailoverInstance description(String text) {

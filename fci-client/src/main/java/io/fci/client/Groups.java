@@ -28,6 +28,7 @@ import io.fci.v1.ValidateGroupResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -326,6 +327,28 @@ public final class Groups {
     /// @param settings sets further fields of the request
     public void rebuildCopy(String name, String node, Consumer<RebuildCopyRequest.Builder> settings) {
         calls.block(rebuildCopyAction(name, node, settings));
+    }
+
+    /// Waits until a replicated group is online and all its copies are in sync, so that it can move or fail over. A
+    /// copy of an asynchronous group counts once it streams, and one of an every-node group once it is online.
+    ///
+    /// @param name the group's name
+    /// @param atMost the timeout; the last read may add the budget of a call
+    /// @return the group
+    /// @throws WaitTimedOutException with the state of each copy
+    /// @throws IllegalArgumentException if the group is neither replicated nor runs on every node
+    public Group awaitInSync(String name, Duration atMost) {
+        return calls.block(new SyncWait(getAction(name), OptionalInt.empty(), atMost));
+    }
+
+    /// Like [#awaitInSync(String, Duration)], for some of the copies, as while a node is down.
+    ///
+    /// @param name the group's name
+    /// @param copies how many must be in sync, including the primary
+    /// @param atMost the timeout
+    /// @return the group
+    public Group awaitInSync(String name, int copies, Duration atMost) {
+        return calls.block(new SyncWait(getAction(name), OptionalInt.of(copies), atMost));
     }
 
     Action<Void> rebuildCopyAction(String name, String node, Consumer<RebuildCopyRequest.Builder> settings) {

@@ -10,4 +10,4 @@ import java.util.function.Consumer;
 /// @param timeout bounds every wait of the kit
 /// @param errors receives failures of background threads, which the test's thread then throws
 record ClusterContext(SharedLog log, Instances instances, ResponseDropper dropper, Path directory, Duration timeout,
-        SimulatedRequirements requirements, Consumer<Throwable> errors) {}
+        SimulatedRequirements requirements, SimulatedCopies copies, Consumer<Throwable> errors) {}

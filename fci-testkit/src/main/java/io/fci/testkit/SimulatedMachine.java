@@ -1,5 +1,6 @@
 package io.fci.testkit;
 
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.guard.protocol.GuardRoster;
@@ -188,8 +189,12 @@ final class SimulatedMachine implements Hands {
 
     @Override
     public long spawn(GroupClaim claim, String resource, MainProcess main) throws HandsRefused {
+        var name = new GroupName(claim.group());
+        if (ChildGroups.isReplica(shared.log().state(), name)) {
+            return run(claim, resource, main.environment(), _ -> shared.copies().start(name.root(), node));
+        }
         return run(claim, resource, main.environment(), context -> shared.log().state()
-                .group(new GroupName(claim.group())).flatMap(group -> shared.instances().factory(group, resource))
+                .group(name.root()).flatMap(group -> shared.instances().factory(group, resource))
                 .orElse(NOTHING).start(context));
     }
 

@@ -5,6 +5,7 @@ import io.fci.client.resolver.FciChannels;
 import io.fci.core.command.Command;
 import io.fci.core.explain.Explain;
 import io.fci.core.placement.RequirementResults;
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Node;
@@ -53,12 +54,13 @@ import java.util.function.Predicate;
 /// [IllegalArgumentException]; a call that does not fit the cluster's state, an [IllegalStateException]; and a wait
 /// that exceeds [Builder#timeout], an [AssertionError] with the cluster's explanation.
 public final class TestCluster implements AutoCloseable {
-    private static final Duration TICK = Duration.ofMillis(50);
+    private static final Duration TICK = TickClock.TICK;
 
     private final SharedLog log = new SharedLog();
     private final Instances instances = new Instances();
     private final ResponseDropper dropper = new ResponseDropper();
     private final SimulatedRequirements requirements = new SimulatedRequirements();
+    private final SimulatedCopies copies = new SimulatedCopies();
     private final AtomicReference<Throwable> firstError = new AtomicReference<>();
     private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -77,7 +79,8 @@ public final class TestCluster implements AutoCloseable {
             throw new UncheckedIOException("cannot create a temporary directory for the lease files", e);
         }
         members = new Members(settings.nodes, settings.zone,
-                new ClusterContext(log, instances, dropper, directory, timeout, requirements, this::recordError));
+                new ClusterContext(log, instances, dropper, directory, timeout, requirements, copies,
+                        this::recordError));
         client = clientBuilder().build();
     }
 
@@ -114,7 +117,7 @@ public final class TestCluster implements AutoCloseable {
         ///
         /// @param name `fci.test` by default
         public Builder zone(String name) {
-            if (!name.matches("[A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)*\\.?")) {
+            if (!name.matches("[A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)*+\\.?")) {
                 throw new IllegalArgumentException("'" + name + "' is not a DNS zone such as fci.example.com");
             }
             zone = name.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
@@ -207,7 +210,11 @@ public final class TestCluster implements AutoCloseable {
     private void add(GroupName group, String resource, InstanceFactory factory) {
         Objects.requireNonNull(factory, "factory");
         requireOpen();
-        if (log.state().group(group).flatMap(Group::owner).isPresent()) {
+        if (group.isChild()) {
+            throw new IllegalArgumentException("register the service for '" + group.root() + "'; each copy runs it");
+        }
+        if (log.state().groups().values().stream()
+                .anyMatch(each -> each.name().root().equals(group) && each.owner().isPresent())) {
             throw new IllegalStateException("group '" + group + "' has already started without this service;"
                     + " register it before you create the group, or while the group is offline");
         }
@@ -226,7 +233,13 @@ public final class TestCluster implements AutoCloseable {
 
     /// Waits until the group is offline and has no owner.
     public void awaitOffline(String group) {
-        await(group, "offline", found -> found.owner().isEmpty() && GroupStates.of(found) == GroupState.OFFLINE);
+        await(group, "offline", found -> found.owner().isEmpty()
+                && GroupStates.of(log.state(), found) == GroupState.OFFLINE);
+    }
+
+    /// Waits until the group should be online but no node may run it, as when no copy has all its commits.
+    public void awaitBlocked(String group) {
+        await(group, "blocked", found -> GroupStates.of(log.state(), found) == GroupState.BLOCKED);
     }
 
     /// Waits until a node that holds its lease owns the group, and returns that node's name. The group may still be
@@ -336,6 +349,29 @@ public final class TestCluster implements AutoCloseable {
         log.commit(new Command.ActOnResource(found.name(), name, Command.ActOnResource.Act.FAIL));
     }
 
+    /// Cuts a standby off from the other copies until [#resumeReplication]. When this returns, it has left the in-sync
+    /// set, or commits wait for it because of `min_copies`. That takes the group's `standby_timeout`. An asynchronous
+    /// standby only falls behind.
+    public void pauseReplication(String group, String node) {
+        var standby = nodeName(node);
+        var copy = groupName(group).on(standby);
+        var primary = nodeName(awaitOnline(group).node());
+        if (!ChildGroups.isReplica(log.state(), find(log.state(), copy).name()) || standby.equals(primary)) {
+            throw new IllegalStateException("node " + standby + " has no standby of group '" + copy.root() + "'");
+        }
+        copies.setPaused(copy, true);
+        await(group, "without its standby on " + standby,
+                found -> SimulatedCopies.hasNoticedPause(log.state(), found, standby));
+    }
+
+    /// Undoes [#pauseReplication]. The client's `awaitInSync` waits until the standby has caught up.
+    public void resumeReplication(String group, String node) {
+        requireOpen();
+        if (!copies.setPaused(groupName(group).on(nodeName(node)), false)) {
+            throw new IllegalStateException("pauseReplication() was not called for '" + group + "' on " + node);
+        }
+    }
+
     /// Makes a requirement fail on a node, for all groups that have it, until [#restoreRequirement]. Its interval and
     /// thresholds apply. If the node is up, the cluster knows of the failure when this returns.
     ///
@@ -430,6 +466,10 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private boolean hasLiveOwner(Group group) {
+        if (group.spec().everyNode()) {
+            throw new IllegalArgumentException("group '" + group.name() + "' runs on every node; name one copy, like "
+                    + group.name() + "@n1, or call awaitInSync of the client");
+        }
         return group.owner().filter(members::holdsLease).isPresent();
     }
 

@@ -7,13 +7,18 @@ import io.fci.core.command.Command;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeName;
 import io.fci.node.Monitor;
+import io.fci.node.copy.LocalCopies;
 import io.fci.node.requirement.RequirementLoop;
+import io.fci.resource.CopyControl;
+import io.fci.resource.Surroundings;
 import io.fci.resource.logs.Printed;
 import io.fci.time.PausableClock;
 import io.fci.time.SystemClock;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.Peer;
 import io.fci.transport.guard.Remaining;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +36,9 @@ final class TestNode {
     private final Timekeeper timekeeper;
     private final RequirementLoop requirements;
     private final PausableClock timers = new PausableClock(new SystemClock());
+    private final TickClock ticks = new TickClock();
+    private final SimulatedCopies servers;
+    private final LocalCopies copies;
     private volatile boolean running = true;
     private long pausedEarlierNanos;
 
@@ -42,12 +50,23 @@ final class TestNode {
         journal = log.connect(config.node());
         machine = new SimulatedMachine(config.node(), shared, this::exited);
         api = new NodeApi(config, shared, journal, machine, printed);
-        monitor = new Monitor(config.node(), new HarmlessSpecs(journal), machine, _ -> List.of(), printed, timers,
-                shared.errors());
+        servers = shared.copies();
+        copies = new LocalCopies(config.node(), journal, machine, servers.linksOf(config.node()),
+                new PausableClock(ticks), shared.errors());
+        copies.start();
+        monitor = new Monitor(config.node(), new HarmlessSpecs(journal), machine, new NoNetwork(copies), printed,
+                timers, shared.errors());
         timekeeper = new Timekeeper(journal, clock);
         requirements = new RequirementLoop(config.node(), journal, shared.requirements().checkerOf(config.node()),
                 clock, shared.errors());
         requirements.start();
+    }
+
+    private record NoNetwork(CopyControl copies) implements Surroundings {
+        @Override
+        public List<Peer> lastClients(InetAddress address) {
+            return List.of();
+        }
     }
 
     private void exited(GroupClaim claim, String resource, Remaining.Main process) {
@@ -74,6 +93,11 @@ final class TestNode {
     /// Called by one thread.
     void tick() {
         timekeeper.look();
+        boolean acts = incarnation() != 0 && !isSuspended();
+        if (acts) {
+            ticks.tick();
+        }
+        servers.tick(name(), acts);
     }
 
     /// Begins a new incarnation, which tells the cluster that everything of the previous one has stopped. A node that
@@ -132,6 +156,7 @@ final class TestNode {
             timers.resume();
             api.abort();
             monitor.close();
+            copies.close();
             requirements.close();
         }
     }

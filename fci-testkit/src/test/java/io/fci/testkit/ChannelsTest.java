@@ -21,6 +21,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -128,6 +129,25 @@ class ChannelsTest {
                 channel.shutdownNow();
             }
         }
+    }
+
+    @Test
+    void channelsReachAnyCopyOrANamedOne(TestCluster cluster) {
+        start(cluster, FailoverInstance.named("orders").everyNode().possibleNodes(List.of("n1", "n2")));
+        var any = cluster.channel("fci:///orders:9000");
+        var named = cluster.channel("fci:///orders@n2:9000");
+        assertReaches(named, cluster.awaitOnline("orders@n2"));
+
+        cluster.crash("n2");
+        assertReaches(any, cluster.awaitOnline("orders@n1"));
+        cluster.restart("n2");
+        assertReaches(named, cluster.awaitOnline("orders@n2"));
+        assertReaches(any, cluster.awaitOnline("orders@n1"));
+        cluster.crash("n1");
+
+        assertReaches(any, cluster.awaitOnline("orders@n2"));
+        assertThatThrownBy(() -> HealthGrpc.newBlockingStub(cluster.channel("orders@n3:9000"))
+                .check(HealthCheckRequest.getDefaultInstance())).hasMessageContaining("does not exist");
     }
 
     @Test

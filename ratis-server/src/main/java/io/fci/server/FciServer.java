@@ -64,6 +64,7 @@ import io.fci.node.ParkingConfirmation;
 import io.fci.node.SuspensionReporter;
 import io.fci.node.WatchdogUnitReporter;
 import io.fci.node.copy.CopiesService;
+import io.fci.node.copy.CopyLink;
 import io.fci.node.copy.CopySurvey;
 import io.fci.node.copy.LocalCopies;
 import io.fci.node.preflight.Inspection;
@@ -333,8 +334,8 @@ public final class FciServer implements AutoCloseable {
         return new Shared(network, journal, guard,
                 new FenceAgents(AgentDirectory.ofRoot(config.programs().fenceAgents())),
                 new Printed(config.data(), clock), new Stock(guard, units, networks::isolationOf), networks, units,
-                keep(new LocalCopies(config.node(), journal, guard, config.run().resolve("copies"), timers,
-                        ending::because)));
+                keep(new LocalCopies(config.node(), journal, guard,
+                        CopyLink.socketsIn(config.run().resolve("copies"), ending::because), timers, ending::because)));
     }
 
     private ApiServer serveApi(Shared shared, GuardNews news, Neighbours neighbours, DuplicateClaims duplicates)

@@ -5,11 +5,12 @@ import java.util.regex.Pattern;
 
 /// The instance and the port that a channel connects to.
 ///
-/// @param group the short name, such as `orders`
+/// @param group the short name, such as `orders`, or `agent@n2` for one copy
 record ChannelTarget(String group, int port) {
     static final String SCHEME = "fci";
 
-    private static final Pattern GROUP = Pattern.compile("[a-z]([a-z0-9-]{0,61}[a-z0-9])?");
+    private static final String LABEL = "[a-z]([a-z0-9-]{0,61}[a-z0-9])?";
+    private static final Pattern GROUP = Pattern.compile(LABEL + "(@" + LABEL + ")?");
     private static final int MAX_QUOTED_CHARACTERS = 100;
 
     /// @param bound whether the URI's authority is the token of a [BoundClient]
@@ -46,8 +47,16 @@ record ChannelTarget(String group, int port) {
         return new ChannelTarget(group, port);
     }
 
-    String authority() {
+    static String parentOf(String group) {
+        return group.replaceFirst("@.*", "");
+    }
+
+    String path() {
         return group + ":" + port;
+    }
+
+    String authority() {
+        return parentOf(group) + ":" + port;
     }
 
     private static IllegalArgumentException malformed(String text, String problem) {

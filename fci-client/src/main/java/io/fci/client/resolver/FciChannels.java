@@ -41,7 +41,7 @@ public final class FciChannels {
         var bound = new BoundClient(Objects.requireNonNull(client, "client"));
         var target = ChannelTarget.parse(Objects.requireNonNull(instanceAndPort, "instanceAndPort"));
         return Grpc
-                .newChannelBuilder(ChannelTarget.SCHEME + "://" + bound.token() + "/" + target.authority(), credentials)
+                .newChannelBuilder(ChannelTarget.SCHEME + "://" + bound.token() + "/" + target.path(), credentials)
                 .defaultLoadBalancingPolicy(FciLoadBalancerProvider.POLICY)
                 .intercept(bound);
     }

@@ -30,7 +30,7 @@ final class GroupLocator {
         var status = group.getStatus();
         return status.getOwner().isEmpty()
                 ? Owner.NONE
-                : new Owner(shortName(status.getOwner()), status.getOwnerEpoch());
+                : new Owner(shortName(status.getOwner()), status.getOwnerEpoch(), shortName(group.getName()));
     }
 
     /// Blocks if a node's address is a host name.

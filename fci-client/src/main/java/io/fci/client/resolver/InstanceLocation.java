@@ -28,8 +28,9 @@ record InstanceLocation(long revision, Availability availability, Owner owner, A
     }
 
     /// @param node the short name; empty if there is no owner
-    record Owner(String node, long epoch) {
-        static final Owner NONE = new Owner("", 0);
+    /// @param group the short name of the group or copy that it runs
+    record Owner(String node, long epoch, String group) {
+        static final Owner NONE = new Owner("", 0, "");
 
         @Override
         public String toString() {

@@ -134,8 +134,9 @@ final class InstanceResolver extends NameResolver {
             return List.of();
         }
         var clusterId = MEMORIES.get(context).clusterId;
+        var group = location.owner().group().isEmpty() ? target.group() : location.owner().group();
         for (var override : OVERRIDES) {
-            var address = override.addressOf(clusterId, target.group(), location.owner().epoch(), target.port());
+            var address = override.addressOf(clusterId, group, location.owner().epoch(), target.port());
             if (address.isPresent()) {
                 return List.of(address.get());
             }

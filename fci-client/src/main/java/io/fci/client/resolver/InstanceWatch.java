@@ -34,6 +34,7 @@ final class InstanceWatch implements Runnable {
 
     private final ClientSource source;
     private final String name;
+    private final CopySelector copies;
     private final Runnable onChange;
     private volatile InstanceLocation published = InstanceLocation.PENDING;
     private volatile String clusterId = "";
@@ -49,7 +50,8 @@ final class InstanceWatch implements Runnable {
 
     InstanceWatch(ClientSource source, String group, Runnable onChange) {
         this.source = source;
-        this.name = "groups/" + group;
+        this.name = "groups/" + ChannelTarget.parentOf(group);
+        this.copies = new CopySelector(group);
         this.onChange = onChange;
     }
 
@@ -163,7 +165,7 @@ final class InstanceWatch implements Runnable {
     private void accept(long at, Group current) {
         long epoch = current == null ? 0 : current.getStatus().getOwnerEpoch();
         if (at >= revision && (epoch == 0 || epoch >= highestEpoch)) {
-            group = current;
+            group = current == null ? null : copies.select(current).orElse(null);
             revision = Math.max(at, 1);
             highestEpoch = Math.max(epoch, highestEpoch);
         }

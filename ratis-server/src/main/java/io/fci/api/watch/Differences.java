@@ -33,7 +33,7 @@ final class Differences {
     static Stream<LazyChange> all(State state, Optional<NodeName> leader) {
         // Not flatMap: its iterator would buffer all groups.
         return Stream.concat(state.nodes().values().stream().map(node -> put(state, node, leader)),
-                Stream.concat(state.groups().withoutChildren().map(group -> put(state, group)),
+                Stream.concat(state.groups().values().stream().map(group -> put(state, group)),
                         state.operations().values().stream().map(Differences::put)));
     }
 
@@ -89,6 +89,8 @@ final class Differences {
                 || before.featureLevel() != after.featureLevel();
         var touched = after.groups().changedSince(before.groups());
         var names = new TreeSet<>(affectsAll ? after.groups().keySet() : touched);
+        // A parent shows the state of each copy.
+        touched.forEach(name -> names.add(name.root()));
         StartOrder.affected(before, after, touched).forEach(group -> names.add(group.name()));
         for (var operation : operations) {
             if (operation.about() instanceof Operation.About.OfGroup(var name)) {
@@ -99,11 +101,11 @@ final class Differences {
             }
         }
         for (var name : names) {
-            after.group(name).filter(_ -> !name.isChild()).ifPresent(group -> changes.add(put(after, group)));
+            after.group(name).ifPresent(group -> changes.add(put(after, group)));
         }
         for (var name : touched) {
             var labels = after.group(name).map(Group::labels);
-            before.group(name).filter(group -> !name.isChild() && !labels.equals(Optional.of(group.labels())))
+            before.group(name).filter(group -> !labels.equals(Optional.of(group.labels())))
                     .ifPresent(group -> changes.add(deleted(before, group, labels)));
         }
     }

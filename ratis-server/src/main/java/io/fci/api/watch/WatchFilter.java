@@ -65,6 +65,10 @@ record WatchFilter(Set<ObjectKind> kinds, List<String> names, LabelSelector sele
     }
 
     boolean wants(ObjectKind kind, String name) {
+        if (names.isEmpty() && kind == ObjectKind.OBJECT_KIND_GROUP && name.contains("@")) {
+            // As in lists, a copy appears only if it is named.
+            return false;
+        }
         return (kinds.isEmpty() || kinds.contains(kind))
                 && (names.isEmpty() || names.stream().anyMatch(n -> name.equals(n) || name.startsWith(n + "/")));
     }

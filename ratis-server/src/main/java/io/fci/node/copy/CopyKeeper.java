@@ -14,11 +14,11 @@ import io.fci.time.PausableClock;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
@@ -27,24 +27,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Gives a [CopyController] its thread and its socket, and lets the agents wait for it. Thread-safe.
-final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
+final class CopyKeeper implements CopyLink.Receiver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CopyKeeper.class);
 
     private final Context context;
     private final GroupName name;
-    private final CopyListener listener;
+    private final CopyLink listener;
     private final BackgroundTask task;
     private final CopyController controller;
 
     /// @param current whether the state is recent enough to act on
-    record Context(NodeName self, Journal journal, Hands hands, Path sockets, PausableClock clock,
+    record Context(NodeName self, Journal journal, Hands hands, CopyLink.Factory links, PausableClock clock,
             BooleanSupplier current,
             Consumer<Throwable> fatal) {}
 
     CopyKeeper(Context context, GroupName name) {
         this.context = context;
         this.name = name;
-        this.listener = new CopyListener(context.sockets(), name, this::users, this, context.fatal());
+        this.listener = context.links().create(name, this::users, this);
         this.task = new BackgroundTask("copy " + name, context.fatal());
         this.controller = new CopyController(new CopyController.Context(context.self(), context.journal()::state,
                 context.current(), context.journal()::propose, context.clock()), name, newSecret(), task::wake);
@@ -91,10 +91,10 @@ final class CopyKeeper implements CopyListener.Receiver, AutoCloseable {
         return controller.isSaving();
     }
 
-    /// @return the socket to which the process connects
-    synchronized Path supervise(Ending ending) {
+    /// @return the variables with which the process connects
+    synchronized Map<String, String> supervise(Ending ending) {
         controller.supervise(ending);
-        return listener.path();
+        return listener.environment();
     }
 
     @Override

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fci.copy.wire.CopyWire;
 import io.fci.core.replication.CopyGoal;
-import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.GroupName;
 import io.fci.time.BackgroundTask;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /// The socket on which one copy talks to the daemon. It serves one connection at a time, and only to the copy's user.
-final class CopyListener implements AutoCloseable {
+final class CopyListener implements CopyLink {
     private static final Logger LOG = LoggerFactory.getLogger(CopyListener.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
@@ -38,12 +38,6 @@ final class CopyListener implements AutoCloseable {
     private final BackgroundTask task;
     private volatile @Nullable SocketChannel connection;
     private boolean warned;
-
-    interface Receiver {
-        void connected(boolean connected);
-
-        void received(CopyStatus status);
-    }
 
     /// @param users the names or IDs of those who may connect
     CopyListener(Path directory, GroupName group, Supplier<List<String>> users, Receiver receiver,
@@ -56,11 +50,13 @@ final class CopyListener implements AutoCloseable {
         this.task = new BackgroundTask("copy-socket " + group, fatal);
     }
 
-    Path path() {
-        return path;
+    @Override
+    public Map<String, String> environment() {
+        return Map.of(CopyWire.SOCKET_VARIABLE, path.toString());
     }
 
-    void start() {
+    @Override
+    public void start() {
         task.start(Duration.ZERO, this::listen);
     }
 
@@ -116,7 +112,8 @@ final class CopyListener implements AutoCloseable {
     }
 
     /// If that fails the copy connects again, and gets its goal then.
-    void send(CopyGoal goal) {
+    @Override
+    public void send(CopyGoal goal) {
         var channel = connection;
         try {
             if (channel != null) {

@@ -1,7 +1,6 @@
 package io.fci.node.copy;
 
 import io.fci.consensus.Journal;
-import io.fci.copy.wire.CopyWire;
 import io.fci.core.replication.CopyLag;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Group;
@@ -15,7 +14,6 @@ import io.fci.time.BackgroundTask;
 import io.fci.time.PausableClock;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -30,10 +28,9 @@ public final class LocalCopies implements CopyControl, AutoCloseable {
     private final BackgroundTask task;
     private volatile boolean started;
 
-    /// @param sockets the directory in which it listens for the copies
-    public LocalCopies(NodeName self, Journal journal, Hands hands, Path sockets, PausableClock clock,
+    public LocalCopies(NodeName self, Journal journal, Hands hands, CopyLink.Factory links, PausableClock clock,
             Consumer<Throwable> fatal) {
-        this.context = new CopyKeeper.Context(self, journal, hands, sockets, clock, () -> started, fatal);
+        this.context = new CopyKeeper.Context(self, journal, hands, links, clock, () -> started, fatal);
         this.task = new BackgroundTask("copies", fatal);
     }
 
@@ -76,8 +73,7 @@ public final class LocalCopies implements CopyControl, AutoCloseable {
 
     @Override
     public Map<String, String> supervise(GroupClaim claim, Ending ending) {
-        return Map.of(CopyWire.SOCKET_VARIABLE,
-                keeper(new GroupName(claim.group()).root()).supervise(ending).toString());
+        return keeper(new GroupName(claim.group()).root()).supervise(ending);
     }
 
     @Override

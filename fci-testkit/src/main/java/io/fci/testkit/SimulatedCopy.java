@@ -1,0 +1,114 @@
+package io.fci.testkit;
+
+import io.fci.copy.driver.CopyObservation;
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.replication.CopyStatus;
+import io.fci.core.state.CopyFacts;
+import io.fci.core.state.CopyPosition;
+import io.fci.core.state.CopyReport;
+import io.fci.core.state.FinalPosition;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.NodeName;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// One process of a copy, in place of a database and its driver. Its data is only a position, which a primary advances
+/// in every step. The lock of [SimulatedCopies] guards it.
+final class SimulatedCopy {
+    final GroupName group;
+    final NodeName node;
+    /// The daemon sets it without that lock.
+    volatile Optional<CopyGoal> goal = Optional.empty();
+
+    private final CopyObservation seen = new CopyObservation();
+    private Disk disk = new Disk();
+    private Optional<SimulatedCopy> upstream = Optional.empty();
+
+    /// Outlives the process.
+    static final class Disk {
+        private String dataId = "";
+        private CopyPosition position = CopyPosition.UNKNOWN;
+    }
+
+    SimulatedCopy(GroupName group, NodeName node) {
+        this.group = group;
+        this.node = node;
+        seen.persistence = Optional.of(FinalPosition.Persistence.ALWAYS);
+    }
+
+    CopyStatus status() {
+        return seen.status();
+    }
+
+    /// @param peers the running copies of the group that this one reaches
+    void step(CopyGoal order, Disk own, List<SimulatedCopy> peers) {
+        disk = own;
+        upstream = Optional.empty();
+        var lead = seen.lead(order);
+        if (lead.isPresent()) {
+            lead(lead.get(), peers);
+        } else {
+            if (seen.primary.isPresent() || seen.run.equals(order.retiredRun())) {
+                demote();
+            }
+            standBy(order, peers);
+        }
+        seen.dataId = disk.dataId;
+        seen.position = disk.position;
+        seen.settings = new CopyFacts.Settings(order.postgres().generation(), List.of());
+    }
+
+    private void lead(CopyGoal.Lead lead, List<SimulatedCopy> peers) {
+        var before = seen.primary;
+        var fork = before.map(CopyStatus.Primary::fork).orElse(disk.position);
+        disk.position = new CopyPosition(lead.term(), disk.position.offset() + 1);
+        var followers = new TreeMap<String, CopyStatus.Follower>();
+        for (var peer : peers) {
+            if (peer.upstream.equals(Optional.of(this))) {
+                peer.disk.position = disk.position;
+                followers.put(peer.disk.dataId,
+                        new CopyStatus.Follower(disk.position.offset(), disk.position.offset()));
+            }
+        }
+        seen.enter(CopyReport.Phase.PRIMARY);
+        seen.commitsWait = !lead.set().asynchronous() && !followers.keySet().containsAll(lead.set().dataIds());
+        seen.end = Optional.of(FinalPosition.unknown(lead.term(), FinalPosition.Persistence.ALWAYS));
+        boolean acknowledged = !seen.commitsWait || before.filter(CopyStatus.Primary::acknowledged).isPresent();
+        seen.primary = Optional.of(new CopyStatus.Primary(lead.epoch(), fork, lead.set().version(), acknowledged, false,
+                lead.leaving(), followers));
+    }
+
+    private void demote() {
+        if (seen.primary.isPresent()) {
+            seen.end = Optional.of(new FinalPosition(disk.position, FinalPosition.Persistence.ALWAYS));
+        }
+        seen.run = CopyObservation.randomId();
+    }
+
+    private void standBy(CopyGoal order, List<SimulatedCopy> peers) {
+        if (order.adopt() && disk.dataId.isEmpty()) {
+            disk.dataId = CopyObservation.randomId();
+            disk.position = new CopyPosition(1, 0);
+        }
+        if (order.task() instanceof CopyGoal.Follow primary) {
+            upstream = peers.stream()
+                    .filter(peer -> peer.seen.primary.filter(role -> role.epoch() == primary.epoch()).isPresent())
+                    .findAny();
+            upstream.ifPresent(source -> catchUp(source, primary, order.discard()));
+        }
+        seen.enter(disk.dataId.isEmpty() ? CopyReport.Phase.EMPTY : CopyReport.Phase.STANDBY);
+        seen.catchingUp = order.task() instanceof CopyGoal.Follow && upstream.isEmpty();
+        if (!disk.dataId.isEmpty() && !(order.task() instanceof CopyGoal.Follow)) {
+            seen.offer = Optional.of(new CopyReport.Offer(disk.position, disk.position.term()));
+        }
+    }
+
+    private void catchUp(SimulatedCopy source, CopyGoal.Follow primary, String discard) {
+        boolean diverged = disk.position.term() < primary.term() && disk.position.compareTo(primary.fork()) > 0;
+        if (diverged || disk.dataId.isEmpty() || disk.dataId.equals(discard)) {
+            disk.dataId = CopyObservation.randomId();
+        }
+        disk.position = source.disk.position;
+    }
+}
