@@ -1,6 +1,14 @@
 # shellcheck shell=bash
 # Sourced. Commands that a script needs and the Debian packages that bring them.
 
+# Every script reads this first, before any syntax that the Bash of macOS lacks.
+case $OSTYPE in
+  linux*) ;;
+  *)
+    echo "${0##*/}: FCI runs only on Linux, not on $OSTYPE; use a Linux virtual machine or container" >&2
+    exit 1 ;;
+esac
+
 # need COMMAND:PACKAGE...: installs what is missing when it can, and says exactly what to install when it cannot.
 need() {
   local missing=() pair path=$PATH:/usr/sbin:/sbin
@@ -94,7 +102,8 @@ need_build() {
   # On an older JDK, Maven starts a new compiler process for every module, and each has to warm up again.
   JAVA_HOME=$(jdk25)
   MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms1g ${MAVEN_OPTS:-}"
-  export JAVA_HOME MAVEN_OPTS
+  # The scripts select their own tests; see the profile in pom.xml.
+  export JAVA_HOME MAVEN_OPTS FCI_SCRIPTS=true
 }
 
 need_linters() {
