@@ -59,7 +59,8 @@ nav:
       - A watchdog: guide-watchdog.md
       - Upgrading a service: guide-package-upgrade.md
       - Patching and rebooting: guide-patching.md
-  - Java:
+  - Develop:
+      - Local cluster: local-cluster.md
       - Dependencies: java-dependencies.md
       - Client: java-client.md
       - gRPC channels: grpc-channels.md

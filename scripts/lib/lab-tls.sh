@@ -19,10 +19,11 @@ make_tls() {
 # certify NODE|client SECONDS: a new certificate that ends then; a node is a server to clients and a client to its peers.
 certify() {
   local name=$1 directory=$lab/tls called=DNS:$1
-  [ "$name" = client ] || called+=",DNS:$name.$zone,IP:${address[$name]%/*},IP:${address6[$name]%/*}"
+  [ "$name" = client ] || called+=",DNS:$name.$zone,IP:${address[$name]%/*}"
+  [ -z "${address6[$name]:-}" ] || called+=",IP:${address6[$name]%/*}"
   openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$directory/$name.key.new" 2> /dev/null
   chmod 400 "$directory/$name.key.new"
-  [ "$name" = client ] || chown "$((7400 + number["$name"]))" "$directory/$name.key.new"
+  [[ $name = client || -n ${loopback_net:-} ]] || chown "$((7400 + number["$name"]))" "$directory/$name.key.new"
   openssl req -new -key "$directory/$name.key.new" -subj "/CN=$name" -out "$directory/$name.csr"
   openssl ca -batch -notext -in "$directory/$name.csr" -out "$directory/$name.pem.new" \
     -startdate "$(utc $(($2 - 12 * month)))" -enddate "$(utc "$2")" -config <(authority "$directory" "$called") 2> /dev/null

@@ -6,6 +6,8 @@
 lab=${FCI_LAB_DIR:-/run/fci-three-nodes}
 # Programs and data: /run may be mounted noexec, and data belongs on a disk.
 store=${FCI_LAB_DIR:-/var/lib/fci-three-nodes}
+# Not in the home directory, whose path may be too long for a socket.
+loopback_lab=${FCI_LAB_DIR:-/var/tmp/fci-three-nodes-$EUID}
 cluster=three-nodes
 client_host=100
 
@@ -16,6 +18,14 @@ die() {
 
 need_root() {
   [ "$(id -u)" = 0 ] || die "network namespaces need root: run it as root, or see ./scripts/demo for a variant without"
+}
+
+uses_loopback() {
+  [ "$EUID" != 0 ] || [[ -O $loopback_lab && -e $loopback_lab/loopback.env ]]
+}
+
+has_namespaces() {
+  unshare --net --pid --fork true 2> /dev/null
 }
 
 # Reads $names, $net, $zone, $tls, ${address[NODE]}, ${number[NODE]}, $client, $client6; $second_net and ${second[NODE]} for

@@ -34,7 +34,10 @@ need_suites() {
     mkfs.ext4:e2fsprogs mkfs.xfs:xfsprogs mkfs.btrfs:btrfs-progs losetup:mount fuser:psmisc modprobe:kmod \
     mmdebstrap:mmdebstrap strace:strace bindfs:bindfs chromium:chromium chromedriver:chromium-driver \
     dnsmasq:dnsmasq-base unbound:unbound ansible-playbook:ansible-core bird:bird2 haproxy:haproxy \
-    mkdocs:mkdocs pgbackrest:pgbackrest pgbouncer:pgbouncer || return
+    mkdocs:mkdocs pgbackrest:pgbackrest pgbouncer:pgbouncer \
+    protoc:protobuf-compiler grpc_python_plugin:protobuf-compiler-grpc || return
+  /usr/bin/python3 -c 'import grpc, google.protobuf' 2> /dev/null || need none:python3-{grpcio,protobuf} || return
+  [ -e /usr/include/google/protobuf/duration.proto ] || need none:libprotobuf-dev || return
   need_prometheus && need_databases
 }
 

@@ -28,7 +28,9 @@ public final class OrderServer {
         var lease = Lease.fromEnvironment();
         // Not onLost, which also runs when FCI only suspends this process during a pause.
         lease.onEnded(() -> Runtime.getRuntime().halt(1));
-        var server = start(new InetSocketAddress(PORT), lease, arguments[0]);
+        // Only the virtual IP, so that two clusters on one machine can both run this service.
+        var host = System.getenv().getOrDefault("FCI_ADDRESSES", "").split(" ", 2)[0];
+        var server = start(new InetSocketAddress(host.isEmpty() ? "0.0.0.0" : host, PORT), lease, arguments[0]);
         System.out.println("serving under epoch " + lease.epoch());
         // A planned move sends SIGTERM. Calls that are running may then finish.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {

@@ -91,7 +91,7 @@ public final class Guard {
         settings.fence().warning().ifPresent(concerns::add);
         var deadlines = deadlines(option(args, "--deadlines"), concerns);
         var priority = priority(option(args, "--priority"));
-        var profile = slower(settings.profile(), priority.isPresent() || Self.realTime(), concerns);
+        var profile = profileInForce(settings, priority.isPresent() || Self.realTime(), concerns);
         var machine = machine(settings, profile, option(args, "--cgroup"), option(args, "--units"), log);
         concerns.addAll(machine.concerns());
         lockMemory(settings, concerns, log);
@@ -274,9 +274,10 @@ public final class Guard {
     }
 
     /// A profile whose times need real-time scheduling is not kept without it: a lease that is lost by lateness under
-    /// load is an outage, and a slower profile is not.
-    private static Profile slower(Profile profile, boolean realTime, List<String> concerns) {
-        if (!profile.needsRealTime() || realTime) {
+    /// load is an outage, and a slower profile is not. A loopback cluster serves no real clients, and keeps its times.
+    static Profile profileInForce(Settings settings, boolean realTime, List<String> concerns) {
+        var profile = settings.profile();
+        if (!profile.needsRealTime() || realTime || settings.demoLoopback()) {
             return profile;
         }
         concerns.add("no real-time scheduling: runs profile relaxed instead of " + profile.word());

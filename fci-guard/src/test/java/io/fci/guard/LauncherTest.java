@@ -46,14 +46,13 @@ class LauncherTest {
     @Test
     void theLoopbackVariantRunsAndEndsProcessesByGroup() throws Exception {
         long pid;
-        try (var node = loopback()) {
+        try (var node = loopback(GuardNode.patient(Profile.LAN))) {
             try (var daemon = node.connect()) {
                 var welcome = daemon.welcome();
                 assertThat(welcome.demoLoopback()).isTrue();
-                assertThat(welcome.profile()).isEqualTo(Profile.RELAXED);
+                assertThat(welcome.profile()).isEqualTo(GuardNode.patient(Profile.LAN));
                 assertThat(welcome.concerns())
-                        .contains("loopback (demo): no address is moved, processes are killed by process group",
-                                "no real-time scheduling: runs profile relaxed instead of lan");
+                        .contains("loopback (demo): no address is moved, processes are killed by process group");
                 assertThat(daemon.adopt(1, 1, List.of(new Standing("a", 1, false))))
                         .isEqualTo(new HandsAnswer.Done());
                 daemon.await(ToDaemon.LeaseHeld.class, held -> held.incarnation() == 1);
@@ -481,7 +480,7 @@ class LauncherTest {
     }
 
     private GuardNode loopback() throws IOException {
-        return loopback(Profile.LAN);
+        return loopback(Profile.RELAXED);
     }
 
     private GuardNode loopback(Profile profile, String... by) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fci.guard.log.Level;
 import io.fci.guard.protocol.Profile;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 
 class SettingsTest {
@@ -23,6 +24,13 @@ class SettingsTest {
             daemon.command=/opt/fci/bin/fcid\\u001f--config\\u001f/etc/fci/a b.yaml
             daemon.uid=7001
             """;
+
+    @Test
+    void aRealNodeWithoutRealTimeSchedulingRunsRelaxed() throws SettingsException {
+        var concerns = new ArrayList<String>();
+        assertThat(Guard.profileInForce(SettingsFile.parse(GOOD, "host1"), false, concerns)).isEqualTo(Profile.RELAXED);
+        assertThat(concerns).containsExactly("no real-time scheduling: runs profile relaxed instead of lan");
+    }
 
     @Test
     void everyKeyIsRead() throws Exception {

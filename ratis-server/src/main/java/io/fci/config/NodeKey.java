@@ -134,7 +134,7 @@ enum NodeKey {
 
     // Demo
     /// Runs several nodes on one machine. All addresses must be in 127.0.0.0/8, and they do not move. Requires
-    /// `self_fence: kill`. Default: `false`.
+    /// `self_fence: kill`. The profile applies without real-time scheduling. Default: `false`.
     DEMO_LOOPBACK("demo_loopback");
 
     private final String path;

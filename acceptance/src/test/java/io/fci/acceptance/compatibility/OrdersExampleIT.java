@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Builds a copy of `examples/orders` outside the checkout, and runs it on real nodes as its README describes.
+/// Builds a copy of `examples/orders` outside the checkout, and runs it  on real nodes.
 @Tag("thorough")
 class OrdersExampleIT {
     private static final String JAVA = System.getProperty("java.home") + "/bin/java";
