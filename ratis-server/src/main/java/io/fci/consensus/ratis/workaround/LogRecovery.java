@@ -25,6 +25,7 @@ public final class LogRecovery implements AutoCloseable {
     public static final long SYNC_MILLIS = 250;
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
+    private static final String DISCARDED = "discarded";
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
     private final LogWatermark watermark;
@@ -67,7 +68,7 @@ public final class LogRecovery implements AutoCloseable {
                     Math.max(mark.commitIndex(), Math.max(snapshot.getIndex(), compacted)));
             watermark.sync();
         }
-        var backup = log.resolve("discarded");
+        var backup = log.resolve(DISCARDED);
         SegmentRepair.renewBackup(backup);
         // In this order, the next start still finds the damage after a crash.
         for (var segment : segments.reversed()) {
@@ -88,7 +89,7 @@ public final class LogRecovery implements AutoCloseable {
         var watermark = new LogWatermark(current.resolveSibling("acknowledged"), boot);
         if (!new TermAndVote(current).exists()) {
             var empty = TermIndex.INITIAL_VALUE;
-            return new LogRecovery(watermark, new VoteFloor(empty, empty, -1, peers), -1);
+            return new LogRecovery(watermark, new VoteFloor(empty, empty, -1, peers, false), -1);
         }
         try {
             return recover(current, peers, watermark);
@@ -124,7 +125,16 @@ public final class LogRecovery implements AutoCloseable {
         repair.apply(current.resolveSibling("damaged"));
         DurableFiles.syncDirectory(current);
         watermark.advance(last.getTerm(), last.getIndex(), commitIndex);
-        return new LogRecovery(watermark, new VoteFloor(last, required, commitIndex, peers), repair.lastClosedIndex());
+        boolean discarded = last.getIndex() < 0 && wasDiscarded(current, required);
+        return new LogRecovery(watermark, new VoteFloor(last, required, commitIndex, peers, discarded),
+                repair.lastClosedIndex());
+    }
+
+    /// The files of an earlier repair end before the entry.
+    private static boolean wasDiscarded(Path current, TermIndex entry) throws IOException {
+        var backup = current.resolveSibling(DISCARDED);
+        return Files.isDirectory(backup) && lastWritten(SegmentFile.scanAll(backup), SnapshotDirectory.latest(backup),
+                new TermAndVote(current)).compareTo(entry) >= 0;
     }
 
     /// The last entry of which the files show a trace: the entry itself, a fragment, or the name of a closed segment.

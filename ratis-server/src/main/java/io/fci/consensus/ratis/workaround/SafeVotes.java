@@ -53,9 +53,9 @@ final class SafeVotes {
     }
 
     /// A candidate ignores the vote of a node without a log, which might have forgotten what it acknowledged. A node
-    /// with a floor has not, and the quorum may need it. Ratis counts a vote whose last entry has the default value.
+    /// that discarded its log has not. Ratis counts a vote whose last entry has the default value.
     private RequestVoteReplyProto countingDespiteEmptyLog(RequestVoteReplyProto reply) {
-        return reply.getLastEntry().getTerm() <= 0 && floor.filter(VoteFloor::isActive).isPresent()
+        return reply.getLastEntry().getTerm() <= 0 && floor.filter(VoteFloor::replacesLog).isPresent()
                 ? reply.toBuilder().setLastEntry(TermIndexProto.getDefaultInstance()).build()
                 : reply;
     }

@@ -17,6 +17,7 @@ final class VoteFloor {
     private static final Logger LOG = LoggerFactory.getLogger(VoteFloor.class);
 
     private final long commitIndex;
+    private final boolean discarded;
     private final Set<String> unreported;
     private TermIndex own;
     private TermIndex best;
@@ -26,7 +27,9 @@ final class VoteFloor {
     /// @param own the last entry of this node
     /// @param floor the last entry that this node may have acknowledged
     /// @param commitIndex known to be committed, or -1
-    VoteFloor(TermIndex own, TermIndex floor, long commitIndex, Set<String> peers) {
+    /// @param discarded the floor was read from segments that the node then moved aside. The watermark alone may lag
+    VoteFloor(TermIndex own, TermIndex floor, long commitIndex, Set<String> peers, boolean discarded) {
+        this.discarded = discarded;
         this.own = own;
         this.best = own;
         this.floor = floor;
@@ -36,8 +39,9 @@ final class VoteFloor {
         update();
     }
 
-    boolean isActive() {
-        return active;
+    /// Whether the node knows exactly which entries it lacks.
+    boolean replacesLog() {
+        return active && discarded;
     }
 
     synchronized boolean admits(TermIndex candidateLastEntry) {

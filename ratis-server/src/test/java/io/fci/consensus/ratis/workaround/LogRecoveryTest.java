@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Logs are written by Ratis, damaged, recovered, and loaded by Ratis.
 class LogRecoveryTest {
@@ -91,6 +93,24 @@ class LogRecoveryTest {
             assertThat(recovery.missingEntries().orElseThrow()).contains("start or reconnect n3.");
             recovery.floor().peerReported("n3", TermIndex.valueOf(1, 0));
             assertThat(recovery.missingEntries()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFloorReplacesOnlyALogThatWasReadBeforeItsLoss(boolean discarded) throws IOException {
+        var file = LogFiles.write(current, List.of(named(0), named(1)), true);
+        LogRecovery.run(current, PEERS, BOOT).close();
+        if (discarded) {
+            LogRecovery.discard(current.getParent());
+        } else {
+            Files.delete(file);
+        }
+
+        for (int start = 0; start < 2; start++) {
+            try (var recovery = LogRecovery.run(current, PEERS, NEXT_BOOT)) {
+                assertThat(recovery.floor().replacesLog()).isEqualTo(discarded);
+            }
         }
     }
 
