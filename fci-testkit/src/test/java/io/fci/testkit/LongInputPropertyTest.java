@@ -62,8 +62,9 @@ class LongInputPropertyTest {
     Arbitrary<String> texts() {
         return Combinators.combine(Arbitraries.of("", "/", "groups/", "http://", "host "),
                 Arbitraries.of("a", "1", "/a", "a.", "a-", "a,", "a ", "0:", "a=b,", "(", "[a] or ", "%2F", "\\", "é"),
-                Arbitraries.of(63, 253, 1_024, 4_096, 16_000, 100_000))
-                .as((start, unit, length) -> (start + unit.repeat(length)).substring(0, length));
+                Arbitraries.of(63, 253, 1_024, 4_096, 16_000, 100_000), Arbitraries.of("", "!", "\n"))
+                .as((start, unit, length, end) -> (start + unit.repeat(length)).substring(0, length - end.length())
+                        + end);
     }
 
     private Set<String> acceptingFields(String text) throws IOException {
@@ -71,7 +72,7 @@ class LongInputPropertyTest {
         if (cluster.client().groups().list().isEmpty()) {
             cluster.client().groups().create(Service.orders().toGroup());
         }
-        for (var method : RequestVariants.unaryMethods()) {
+        for (var method : RequestVariants.methods()) {
             if (!method.getName().equals(EXCLUDED)) {
                 RequestVariants.forEach(method, text, (field, request) -> {
                     if (accepts(method, field, request)) {
@@ -85,16 +86,17 @@ class LongInputPropertyTest {
 
     private boolean accepts(Descriptors.MethodDescriptor method, String field, Message request) {
         var call = MethodDescriptor.newBuilder(ProtoUtils.marshaller(request),
-                ProtoUtils.marshaller(Empty.getDefaultInstance())).setType(MethodDescriptor.MethodType.UNARY)
+                ProtoUtils.marshaller(Empty.getDefaultInstance())).setType(MethodDescriptor.MethodType.SERVER_STREAMING)
                 .setFullMethodName(method.getService().getFullName() + "/" + method.getName()).build();
+        var started = channel.newCall(call, CallOptions.DEFAULT.withDeadlineAfter(scaled(30), TimeUnit.SECONDS));
         try {
-            ClientCalls.blockingUnaryCall(channel, call,
-                    CallOptions.DEFAULT.withDeadlineAfter(scaled(30), TimeUnit.SECONDS), request);
-            return true;
+            return ClientCalls.blockingServerStreamingCall(started, request).hasNext();
         } catch (StatusRuntimeException e) {
             assertThat(e.getTrailers().get(REASON)).as("%s%s: %s", method.getName(), field, e.getStatus())
                     .isNotNull().isNotEqualTo("INTERNAL");
             return false;
+        } finally {
+            started.cancel("the first answer is enough", null);
         }
     }
 }

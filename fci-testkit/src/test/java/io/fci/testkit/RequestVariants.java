@@ -33,7 +33,7 @@ final class RequestVariants {
 
     private RequestVariants() {}
 
-    static List<Descriptors.MethodDescriptor> unaryMethods() throws IOException {
+    static List<Descriptors.MethodDescriptor> methods() throws IOException {
         var files = new ArrayList<Descriptors.FileDescriptor>();
         try (var in = Group.class.getResourceAsStream("/fci/v1/descriptors.pb")) {
             for (var file : DescriptorProtos.FileDescriptorSet.parseFrom(in).getFileList()) {
@@ -47,7 +47,7 @@ final class RequestVariants {
             throw new IllegalStateException(e);
         }
         return files.stream().flatMap(file -> file.getServices().stream())
-                .flatMap(service -> service.getMethods().stream()).filter(method -> !method.isServerStreaming())
+                .flatMap(service -> service.getMethods().stream())
                 .toList();
     }
 

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /// A keyword or list entry with its arguments and its block. It collects the notes about itself.
 final class ConfigDirective {
-    private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)");
+    private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d++\\.?\\d*+|\\.\\d+)");
     private static final Pattern LABEL = Pattern.compile("auth_pass|}|[\\w./:@-]{1,64}");
 
     private final ConfigLine line;

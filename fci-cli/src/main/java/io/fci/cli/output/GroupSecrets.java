@@ -21,7 +21,7 @@ public final class GroupSecrets {
             Pattern.CASE_INSENSITIVE);
     private static final Pattern REFERENCE = Pattern.compile("\\(secret ([^/ ]+)/[^/ ]+/.+\\)");
     /// A comma within the value of a mount option is quoted or doubled.
-    private static final Pattern OPTION = Pattern.compile("([^,=]+)=((?:\"[^\"]*\"|[^,]|,,)*+)");
+    private static final Pattern OPTION = Pattern.compile("(?<![^,=])([^,=]++)=((?:\"[^\"]*\"|[^,]|,,)*+)");
     /// Shorter values stand in every text, and where they were taken out would give them away.
     private static final int SHORTEST_IN_TEXT = 4;
 

@@ -20,7 +20,7 @@ record PatroniCheck(Path root, Path data) {
     private static final Pattern COMMAND = Pattern
             .compile("(?:\\S*python[0-9.]* (?:-\\S+ )*+)?(?:\\S*/)?patroni(?:\\.py)?(?: +(.*))?");
     private static final Pattern DATA_DIRECTORY = Pattern
-            .compile("(?m)^\\s*data_dir:\\s*[\"']?(/[^\"'#\\s\\x00]*)[\"']?\\s*(#.*)?$");
+            .compile("(?m)^\\h*+data_dir:\\s*[\"']?(/[^\"'#\\s\\x00]*)[\"']?\\s*(#.*)?$");
 
     /// @param suspected otherwise, only a directory with Patroni's own file is checked
     static void requireAbsent(PgLayout layout, boolean suspected) throws CopyFailure, IOException {

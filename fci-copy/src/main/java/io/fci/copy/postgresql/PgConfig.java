@@ -234,7 +234,7 @@ final class PgConfig {
                 rule -> text.append(new String(rule.getBytes(UTF_8), StandardCharsets.ISO_8859_1)).append('\n'));
         // The server resolves relative names against the file that has them.
         var directory = Matcher.quoteReplacement(userRules.getParent() + "/");
-        text.append(userRules().replaceAll("(?m)(^\\s*include(?:_if_exists|_dir)?\\s+\"?|[\\s,]@)(?=[^/\\s\"])",
+        text.append(userRules().replaceAll("(?m)(^\\h*+include(?:_if_exists|_dir)?\\s+\"?|[\\s,]@)(?=[^/\\s\"])",
                 "$1" + directory))
                 .append('\n').append(local);
         if (rules.contentEquals(text)) {

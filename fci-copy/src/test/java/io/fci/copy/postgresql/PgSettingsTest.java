@@ -126,7 +126,7 @@ class PgSettingsTest {
                 "/CN=n1", "-keyout", data.resolve("server.key"), "-out", data.resolve("server.crt"));
 
         assertThat(load(Map.of("ssl", "on")).faults()).isEmpty();
-        assertThat(load(Map.of("ssl", "on", "ssl_cert_file", "missing.crt")).faults())
+        assertThat(load(Map.of("ssl", "on", "SSL_cert_file", "missing.crt")).faults())
                 .containsExactly(CopyFacts.Fault.SETTINGS_REJECTED);
         assertThat(group.sql(n1, "show ssl_cert_file")).isEqualTo("server.crt");
     }

@@ -15,7 +15,7 @@ public record SecretValues(List<String> values) {
     /// In front of what is told to OCF agents, and no key.
     private static final String PARAMETER = "OCF_RESKEY_";
     /// A comma within the value of a mount option is quoted or doubled.
-    private static final Pattern OPTION = Pattern.compile("([^,=]+)=((?:\"[^\"]*\"|[^,]|,,)*+)");
+    private static final Pattern OPTION = Pattern.compile("(?<![^,=])([^,=]++)=((?:\"[^\"]*\"|[^,]|,,)*+)");
     private static final String HIDDEN = "***";
     /// Colours and other orders to a terminal, which could stand within a secret, and what no text has.
     private static final Pattern ORDERS = Pattern

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupReaderTest {
     private static final Ocf DUMMY = Ocf.newBuilder().setAgent("ocf:heartbeat:Dummy").build();
@@ -129,7 +128,7 @@ class GroupReaderTest {
                 new Row(process(p -> p.setForking(true).setPidFile("x")), r + ".process.pid_file", "'x'"),
                 new Row(process(p -> p.setForking(true).setSdNotify(true)), r + ".process.forking", "sd_notify"),
                 new Row(process(p -> p.setNice(20)), r + ".process.nice", "20", "-20 to 19"),
-                new Row(process(p -> p.setMemoryMax("2 GB")), r + ".process.memory_max", "'2 GB'", "2G"),
+                new Row(process(p -> p.setMemoryMax("2 Gb")), r + ".process.memory_max", "'2 Gb'", "2G"),
                 new Row(process(p -> p.setMemoryMax("9999999T")), r + ".process.memory_max", "'9999999T'"),
                 new Row(process(p -> p.setPidsMax(0)), r + ".process.pids_max", "0", "1 to"),
                 new Row(ocf(Ocf.newBuilder()), r + ".ocf.agent", "''", "heartbeat:pgsql"),
