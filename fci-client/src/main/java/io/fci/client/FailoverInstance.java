@@ -115,7 +115,8 @@ public final class FailoverInstance {
                 ? resource.toBuilder().setId(numbered(kind(resource),
                         Stream.concat(clients.stream(), role.stream()).toList())).build()
                 : resource;
-        if (role.isEmpty() && (named.hasPostgresql() || named.hasReplicated())) {
+        boolean independent = named.getDependsOnCount() == 0 && named.getDependencyExpression().isEmpty();
+        if (role.isEmpty() && independent && (named.hasPostgresql() || named.hasReplicated())) {
             role = Optional.of(named);
         } else {
             clients.add(named);
@@ -128,8 +129,11 @@ public final class FailoverInstance {
     ///
     /// @param replication at least `data_from`
     public FailoverInstance postgresql(Postgresql postgresql, Replication replication) {
+        // The server refuses two of them, which is better than losing one here.
+        role.filter(earlier -> !earlier.getId().equals("pg")).ifPresent(clients::add);
         role = Optional.of(Resource.newBuilder().setId("pg").setPostgresql(postgresql).build());
-        return replication(replication);
+        group.getSpecBuilder().setReplication(replication);
+        return this;
     }
 
     /// Like [#postgresql(Postgresql, Replication)], with the default settings.
@@ -138,7 +142,7 @@ public final class FailoverInstance {
     /// @param dataFrom the node whose data the others copy
     public FailoverInstance postgresql(String cluster, String dataFrom) {
         return postgresql(Postgresql.newBuilder().setCluster(cluster).build(),
-                Replication.newBuilder().setDataFrom(dataFrom).build());
+                group.getSpec().getReplication().toBuilder().setDataFrom(dataFrom).build());
     }
 
     /// Like [#postgresql(Postgresql, Replication)], for a server that a driver program controls. The resource is called
@@ -154,9 +158,9 @@ public final class FailoverInstance {
         return replicated(Replicated.newBuilder().addDriver("redis").setProcess(server).build(), replication);
     }
 
-    /// Sets the policy for a `postgresql` or `replicated` [#resource].
+    /// Adds these fields to the policy of a replicated group.
     public FailoverInstance replication(Replication replication) {
-        group.getSpecBuilder().setReplication(replication);
+        group.getSpecBuilder().mergeReplication(replication);
         return this;
     }
 

@@ -62,9 +62,10 @@ record SyncWait(Action<Group> read, OptionalInt copies, Duration timeout) implem
 
     private WaitTimedOutException timedOut(Group group) {
         var status = group.getStatus();
-        var states = status.getCopiesList().stream().map(copy -> "; " + copy.getNode() + " is " + text(copy.getState())
+        var states = status.getCopiesList().stream().map(copy -> "; " + copy.getNode() + ": " + text(copy.getState())
                 + (copy.getDetail().isEmpty() ? "" : " (" + copy.getDetail() + ")")).collect(Collectors.joining());
-        return new WaitTimedOutException(group.getName() + " was not in sync within " + Failure.describe(timeout)
+        return new WaitTimedOutException(group.getName() + " did not have " + copies.orElse(status.getCopiesCount())
+                + " copies in sync within " + Failure.describe(timeout)
                 + ": it is " + text(status.getState()) + states, status.getLastChange());
     }
 

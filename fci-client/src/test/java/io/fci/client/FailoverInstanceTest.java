@@ -64,4 +64,15 @@ class FailoverInstanceTest {
                     .hasMessageContaining("'" + bad + "'");
         }
     }
+
+    @Test
+    void anAddressDependsOnAReplicatedResourceUnlessThatStatesItsOwnDependencies() {
+        var redis = Resource.newBuilder().setId("redis").setReplicated(io.fci.v1.Replicated.getDefaultInstance());
+        var usual = FailoverInstance.named("db").address("192.0.2.5/24").resource(redis.build()).toGroup();
+        var stated = FailoverInstance.named("db").address("192.0.2.5/24")
+                .resource(redis.setDependencyExpression("[ip]").build()).toGroup();
+
+        assertThat(usual.getSpec().getResources(0).getDependsOn(0).getAnyOfList()).containsExactly("redis");
+        assertThat(stated.getSpec().getResources(0).getDependsOnList()).isEmpty();
+    }
 }

@@ -49,7 +49,9 @@ final class Instances {
                 throw new IllegalStateException("a service is registered for "
                         + (only ? "the only process" : "process '" + key.resource() + "'") + " of group '"
                         + key.group() + "', but its processes are " + processes
-                        + "; name one of them in register(group, resource, factory)");
+                        + (processes.isEmpty()
+                                ? "; add a process to the group"
+                                : "; name one of them in register(group, resource, factory)"));
             }
         }
     }

@@ -18,10 +18,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /// The copies of replicated data in one cluster, with their disks and their links to the nodes' real controllers.
 /// Thread-safe.
 final class SimulatedCopies {
-    /// All by the name of the copy, such as `db@n1`.
+    /// Both by the name of the copy, such as `db@n1`.
     private final Map<GroupName, SimulatedCopy> running = new ConcurrentHashMap<>();
     private final Map<GroupName, Link> links = new ConcurrentHashMap<>();
-    private final Set<GroupName> paused = new HashSet<>();
+    private final Set<DiskKey> paused = new HashSet<>();
     private final Map<DiskKey, SimulatedCopy.Disk> disks = new HashMap<>();
     private final Set<NodeName> active = new HashSet<>();
 
@@ -46,7 +46,8 @@ final class SimulatedCopies {
     }
 
     /// @return false if that was so already
-    synchronized boolean setPaused(GroupName copy, boolean pause) {
+    synchronized boolean setPaused(Group group, NodeName node, boolean pause) {
+        var copy = new DiskKey(group.replication().secret(), node);
         return pause ? paused.add(copy) : paused.remove(copy);
     }
 
@@ -83,7 +84,8 @@ final class SimulatedCopies {
     }
 
     private boolean replicates(SimulatedCopy copy) {
-        return active.contains(copy.node) && !paused.contains(copy.group.on(copy.node));
+        return active.contains(copy.node)
+                && copy.goal.filter(goal -> paused.contains(new DiskKey(goal.secret(), copy.node))).isEmpty();
     }
 
     private final class Link implements CopyLink {

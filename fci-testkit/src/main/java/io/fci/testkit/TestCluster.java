@@ -359,7 +359,7 @@ public final class TestCluster implements AutoCloseable {
         if (!ChildGroups.isReplica(log.state(), find(log.state(), copy).name()) || standby.equals(primary)) {
             throw new IllegalStateException("node " + standby + " has no standby of group '" + copy.root() + "'");
         }
-        copies.setPaused(copy, true);
+        copies.setPaused(find(log.state(), copy.root()), standby, true);
         await(group, "without its standby on " + standby,
                 found -> SimulatedCopies.hasNoticedPause(log.state(), found, standby));
     }
@@ -367,7 +367,7 @@ public final class TestCluster implements AutoCloseable {
     /// Undoes [#pauseReplication]. The client's `awaitInSync` waits until the standby has caught up.
     public void resumeReplication(String group, String node) {
         requireOpen();
-        if (!copies.setPaused(groupName(group).on(nodeName(node)), false)) {
+        if (!copies.setPaused(find(log.state(), groupName(group)), nodeName(node), false)) {
             throw new IllegalStateException("pauseReplication() was not called for '" + group + "' on " + node);
         }
     }

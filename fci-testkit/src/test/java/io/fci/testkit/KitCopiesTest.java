@@ -50,7 +50,7 @@ class KitCopiesTest {
         assertThat(cluster.awaitOnline("db").node()).isNotEqualTo("n2");
         fci.async().groups().awaitInSync("db", 2, WAIT).join();
         assertThatThrownBy(() -> fci.groups().awaitInSync("db", Duration.ZERO))
-                .isInstanceOf(WaitTimedOutException.class).hasMessageContaining("nodes/n2 is node down");
+                .isInstanceOf(WaitTimedOutException.class).hasMessageContaining("nodes/n2: node down");
 
         cluster.restart("n2");
         fci.groups().awaitInSync("db", WAIT);
@@ -64,7 +64,7 @@ class KitCopiesTest {
     @Test
     void aGroupWithoutACompleteCopyIsBlockedUntilItsPrimaryReturns(TestCluster cluster, FciClient fci) {
         start(fci, database().postgresql("15/main", "n1")
-                .replication(Replication.newBuilder().setDataFrom("n1").setMinCopies(1).build()));
+                .replication(Replication.newBuilder().setMinCopies(1).build()));
         cluster.pauseReplication("db", "n2");
         cluster.pauseReplication("db", "n3");
 
@@ -75,6 +75,10 @@ class KitCopiesTest {
         assertThat(cluster.awaitOnline("db").node()).isEqualTo("n1");
         cluster.resumeReplication("db", "n2");
         fci.groups().awaitInSync("db", 2, WAIT);
+
+        // The pause of n3 ends with its group.
+        fci.groups().delete("db", request -> request.setForce(true)).orElseThrow().await(WAIT);
+        start(fci, database().postgresql("15/main", "n1"));
     }
 
     @Test
@@ -89,6 +93,18 @@ class KitCopiesTest {
         assertThat(cluster.awaitOnline("read").node()).isNotIn("n1", first);
         assertThatThrownBy(() -> cluster.pauseReplication("db", "n1")).hasMessageContaining("no standby");
         assertThatThrownBy(() -> fci.groups().awaitInSync("read", WAIT)).hasMessageContaining("no copies");
+    }
+
+    @Test
+    void aProcessBesideTheDatabaseRunsOnItsPrimary(TestCluster cluster, FciClient fci) {
+        var service = new Service();
+        cluster.register("db", service);
+        start(fci, database().postgresql("15/main", "n1").process("/opt/stand-in"));
+
+        cluster.crash("n1");
+
+        var next = cluster.awaitOnline("db").node();
+        assertThat(service.history).containsExactly("start n1", "stop n1", "start " + next);
     }
 
     @Test

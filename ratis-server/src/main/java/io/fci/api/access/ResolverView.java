@@ -4,6 +4,7 @@ import io.fci.v1.Group;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.Node;
 import io.fci.v1.NodeSpec;
+import io.fci.v1.Replication;
 import io.fci.v1.Resource;
 import io.fci.v1.ResourceStatus;
 
@@ -18,6 +19,12 @@ final class ResolverView {
             if (resource.hasIpAddress() || resource.hasIpv6TunnelAddress() || resource.hasNetworkName()) {
                 view.getSpecBuilder().addResources(of(resource));
             }
+        }
+        if (group.getSpec().getPlacement().getEveryNode()) {
+            view.getSpecBuilder().getPlacementBuilder().setEveryNode(true);
+        }
+        if (group.getSpec().hasReplication()) {
+            view.getSpecBuilder().setReplication(Replication.getDefaultInstance());
         }
         if (group.hasStatus()) {
             view.setStatus(of(group.getStatus()));
@@ -46,6 +53,8 @@ final class ResolverView {
         var view = GroupStatus.newBuilder().setState(status.getState()).setOwner(status.getOwner())
                 .setOwnerEpoch(status.getOwnerEpoch()).setInstance(status.getInstance())
                 .addAllStandbyNodes(status.getStandbyNodesList()).addAllPendingRestart(status.getPendingRestartList());
+        status.getCopiesList().forEach(copy -> view.addCopiesBuilder().setNode(copy.getNode())
+                .setState(copy.getState()).setEpoch(copy.getEpoch()));
         if (status.hasWait()) {
             view.setWait(status.getWait());
         }
