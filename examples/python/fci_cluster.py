@@ -62,11 +62,13 @@ class Cluster:
         """Returns when the operation has succeeded. It continues after a TimeoutError."""
         states = operation_pb2.Operation
         deadline = time.monotonic() + seconds
-        # Without a timeout, WaitOperation returns at once.
-        request = operation_pb2.WaitOperationRequest(name=operation.name, timeout={"seconds": POLL_SECONDS})
+        request = operation_pb2.WaitOperationRequest(name=operation.name)
         while operation.state in (states.STATE_UNSPECIFIED, states.STATE_PENDING, states.STATE_RUNNING):
-            if time.monotonic() > deadline:
+            left = deadline - time.monotonic()
+            if left <= 0:
                 raise TimeoutError(f"{operation.name} is still running")
+            # Without a timeout, WaitOperation returns at once.
+            request.timeout.FromMilliseconds(int(min(left, POLL_SECONDS) * 1000))
             operation = self.call(operation_pb2_grpc.OperationServiceStub, "WaitOperation", request).operation
         if operation.state != states.STATE_SUCCEEDED:
             raise OperationFailed(f"{operation.name}: {states.State.Name(operation.state)} {operation.failure.message}")
@@ -78,9 +80,11 @@ class Cluster:
         deadline = time.monotonic() + RETRY_SECONDS
         while True:
             exists = request.start_revision > 0
+            level = logging.DEBUG
             stream = watch_pb2_grpc.WatchServiceStub(self.channels[0]).Watch(request)
             try:
                 for response in stream:
+                    level = logging.WARNING
                     for change in response.changes:
                         exists = change.type == watch_pb2.Change.TYPE_PUT
                         if exists:
@@ -96,8 +100,8 @@ class Cluster:
                     request.start_revision = 0
                 elif time.monotonic() > deadline or not (error.code() in RETRIABLE or reason(error) == "SLOW_CONSUMER"):
                     raise
-                logging.warning("the watch ended with %s; resuming at revision %d",
-                                reason(error) or error.code().name, request.start_revision)
+                logging.log(level, "the watch ended with %s; resuming at revision %d",
+                            reason(error) or error.code().name, request.start_revision)
             finally:
                 stream.cancel()
             self._use_next_node()

@@ -8,8 +8,9 @@ declare -A address address6 number
 
 load_loopback() {
   local node
-  [ ! -e "$lab" ] || [[ -O $lab && ! -L $lab ]] || die "$lab belongs to another user; set FCI_LAB_DIR to a new path"
-  [ -e "$lab/loopback.env" ] || die "no cluster is up; start one with ./scripts/three-nodes up"
+  [ -e "$lab" ] || die "no cluster is up; start one with ./scripts/three-nodes up"
+  [[ -O $lab && ! -L $lab ]] || die "$lab belongs to another user; set FCI_LAB_DIR to a new path"
+  [ -e "$lab/loopback.env" ] || die "$lab holds no cluster; remove it, or set FCI_LAB_DIR to a new path"
   # shellcheck disable=SC1091
   . "$lab/loopback.env"
   for node in "${names[@]}"; do
@@ -32,8 +33,7 @@ for host in range(1, 8): socket.create_server((f"{sys.argv[1]}.{host}", int(sys.
 
 # lab_up [NODES [PROFILE [DIST]]]: $lab is a new directory that only this user can read.
 lab_up() {
-  local node started net id
-  started=$(now)
+  local node net id
   need python3:python3 jq:jq openssl:openssl setsid:util-linux flock:util-linux
   net=$(free_network)
   echo "loopback_net=$net names=($(seq -s ' ' -f n%g "${1:-3}"))" > "$lab/loopback.env"
@@ -46,13 +46,22 @@ lab_up() {
   for node in "${names[@]}"; do
     mkdir -p "$lab/$node/run" "$lab/$node/data"
     node_file "$node" "$id" "${2:-vm}" > "$lab/$node/fci.yaml"
+  done
+  start_all
+}
+
+start_all() {
+  local node started
+  started=$(now)
+  for node in "${names[@]}"; do
+    ! is_running "$node" || continue
     lab_start "$node"
     echo "$node started at ${address[$node]}"
   done
   for node in "${names[@]}"; do
     every=0.2 until_deadline 90 is_up "$node" || die "$node is not up after 90 s: $(tail -n 5 "$lab/$node/log")"
   done
-  echo "all ${#names[@]} nodes are up after $(since "$started"), with the profile" \
+  echo "every node is up after $(since "$started"), with the profile" \
     "$(lab_fci status -o json | jq -r '[.nodes[].status.profile // empty] | unique | join(", ")')"
 }
 

@@ -97,7 +97,7 @@ class ExamplesTest {
                 while (script.find()) {
                     var file = Manual.ROOT.resolve("scripts").resolve(script.group(1));
                     var text = Files.isExecutable(file) ? Files.readString(file) : "";
-                    var words = script.group(2).strip().split(" ");
+                    var words = script.group(2).strip().split("[ )]");
                     boolean known = words[0].isEmpty() || words[0].startsWith("-") || text.contains("\n  " + words[0]);
                     if (text.isEmpty() || !known || !Arrays.stream(words).filter(word -> word.startsWith("--"))
                             .allMatch(text::contains)) {

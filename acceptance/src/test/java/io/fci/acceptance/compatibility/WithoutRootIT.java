@@ -68,12 +68,13 @@ class WithoutRootIT {
                     .isEqualTo(PosixFilePermissions.fromString("rwx------"));
             assertThat(first.run("eval \"$(scripts/three-nodes env)\"; FCI_TLS_DIR=" + second.directory
                     + "/tls dist/bin/fci get groups --timeout 3s").code()).isNotZero();
-            assertThat(first.run("scripts/three-nodes up").err()).contains("a cluster exists");
+            assertThat(first.run("scripts/three-nodes up --nodes 3").err()).contains("a cluster exists");
 
             first.output("scripts/three-nodes kill n1");
 
             assertThat(own.isAlive()).isFalse();
             assertThat(other.isAlive()).isTrue();
+            assertThat(first.output("scripts/three-nodes up; scripts/fci get groups")).contains("n1 started", "escape");
         }
         assertThat(other.isAlive()).isFalse();
     }
