@@ -101,7 +101,7 @@ final class ArchiveSpool {
     }
 
     private long freeSegments() throws IOException {
-        return Files.getFileStore(MountTable.existing(directory())).getUsableSpace() / wal.segmentBytes();
+        return Files.getFileStore(HostMounts.existing(directory())).getUsableSpace() / wal.segmentBytes();
     }
 
     private long reservedSegments() throws IOException {

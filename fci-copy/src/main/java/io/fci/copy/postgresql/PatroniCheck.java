@@ -84,7 +84,7 @@ record PatroniCheck(Path root, Path data) {
         var named = DATA_DIRECTORY.matcher(configuration != null && configuration.startsWith("/")
                 ? read(root.resolve(configuration.substring(1)))
                 : "");
-        return !named.find() || MountTable.real(Path.of(named.group(1))).equals(MountTable.real(data));
+        return !named.find() || HostMounts.real(Path.of(named.group(1))).equals(HostMounts.real(data));
     }
 
     private static String read(Path file) {

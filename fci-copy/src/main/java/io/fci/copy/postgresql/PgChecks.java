@@ -33,7 +33,7 @@ public final class PgChecks {
             requireSameVersion(layout);
         }
         if (!running) {
-            MountTable.read().requireNoneIn(layout.entries());
+            HostMounts.read().requireNoneIn(layout.entries());
         }
         var settings = new TreeMap<String, String>();
         settings.put("version of PostgreSQL", Integer.toString(layout.version()));
@@ -133,7 +133,7 @@ public final class PgChecks {
         refuseIf(!Files.exists(data.resolve("global/pg_control")),
                 "there is no database in " + data + " to adopt; FCI never creates one");
         requireSameVersion(layout);
-        MountTable.read().requireNoneIn(layout.entries());
+        HostMounts.read().requireNoneIn(layout.entries());
         requireVolumes(layout);
         refuseIf(Files.exists(data.resolve("backup_label")) || Files.exists(data.resolve("recovery.signal"))
                 || PgData.isUnverified(data),

@@ -27,7 +27,7 @@ record PgClone(PgDriver driver, PgPrimaryAccess access, PgSource source, PgRepla
         }
         boolean tight = false;
         for (var need : needs().entrySet()) {
-            var store = Files.getFileStore(MountTable.existing(need.getKey()));
+            var store = Files.getFileStore(HostMounts.existing(need.getKey()));
             long old = erasable.getOrDefault(device(need.getKey()), 0L);
             if (device(need.getKey()).equals(device(driver.layout.spool()))) {
                 driver.archive().makeRoom(need.getValue() - old - store.getUsableSpace());
@@ -59,7 +59,7 @@ record PgClone(PgDriver driver, PgPrimaryAccess access, PgSource source, PgRepla
     }
 
     private static Object device(Path path) throws IOException {
-        return Files.getAttribute(MountTable.existing(path), "unix:dev");
+        return Files.getAttribute(HostMounts.existing(path), "unix:dev");
     }
 
     /// @param rateBytes per second; 0: no limit

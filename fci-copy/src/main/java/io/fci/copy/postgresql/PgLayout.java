@@ -62,7 +62,7 @@ public record PgLayout(Path data, Path bin, Path config, long walLimitBytes, Rep
 
     /// Whether the data directory cannot be renamed, so that its entries are moved instead.
     boolean isPinned() throws IOException {
-        var mounts = MountTable.read();
+        var mounts = HostMounts.read();
         return Files.isDirectory(data) && (mounts.has(data) || mounts.has(wal()) || !Files.isWritable(data.getParent())
                 || !Files.getAttribute(data, "unix:dev")
                         .equals(Files.getAttribute(data.getParent().toRealPath(), "unix:dev")));
@@ -75,7 +75,7 @@ public record PgLayout(Path data, Path bin, Path config, long walLimitBytes, Rep
 
     /// For segments that are renamed or linked into the WAL's directory.
     Path spool() throws IOException {
-        var parent = Files.isSymbolicLink(wal()) || MountTable.read().has(wal())
+        var parent = Files.isSymbolicLink(wal()) || HostMounts.read().has(wal())
                 ? wal().resolve(PgVolume.SCRATCH)
                 : scratch();
         // A rewind honours that prefix only below the top.
@@ -90,7 +90,7 @@ public record PgLayout(Path data, Path bin, Path config, long walLimitBytes, Rep
     List<Path> entriesOf(Path directory) throws IOException {
         var kept = isPinned()
                 ? List.of("lost+found", PgVolume.SCRATCH, PgVolume.ASIDE, "fci.probe", "fci.probe.new",
-                        MountTable.read().has(wal()) ? PgVolume.WAL : "")
+                        HostMounts.read().has(wal()) ? PgVolume.WAL : "")
                 : List.<String>of();
         return PgData.list(directory).stream().filter(entry -> !kept.contains(entry.getFileName().toString()))
                 .sorted(Comparator.comparing(entry -> REMOVAL_ORDER.getOrDefault(entry.getFileName().toString(), 0)))
@@ -158,10 +158,10 @@ public record PgLayout(Path data, Path bin, Path config, long walLimitBytes, Rep
     long walLimitMegabytes() throws IOException {
         return (walLimitBytes > 0
                 ? walLimitBytes
-                : Files.getFileStore(MountTable.existing(wal())).getTotalSpace() / 5) >> 20;
+                : Files.getFileStore(HostMounts.existing(wal())).getTotalSpace() / 5) >> 20;
     }
 
     long freeBytes() throws IOException {
-        return Files.getFileStore(MountTable.existing(data)).getUsableSpace();
+        return Files.getFileStore(HostMounts.existing(data)).getUsableSpace();
     }
 }

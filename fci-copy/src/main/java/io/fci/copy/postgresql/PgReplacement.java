@@ -73,7 +73,7 @@ final class PgReplacement {
 
     /// Files that neither have this copy's mark nor belong to the data directory may be in use by another server.
     private void requireReplaceable() throws IOException {
-        var mounts = MountTable.read();
+        var mounts = HostMounts.read();
         mounts.requireNoneIn(layout.entries());
         boolean other = holdsOtherData();
         var linked = PgVolume.of(layout.data()).values().stream().map(PgVolume::origin).toList();
@@ -126,7 +126,7 @@ final class PgReplacement {
     }
 
     private static void delete(List<Path> trees) throws IOException {
-        MountTable.read().requireNoneIn(trees);
+        HostMounts.read().requireNoneIn(trees);
         for (var tree : trees) {
             PgData.deleteTree(tree);
         }
@@ -159,7 +159,7 @@ final class PgReplacement {
         if (holdsOtherData()) {
             throw new IOException(layout.data() + " is no longer this group's copy");
         }
-        MountTable.read().requireNoneIn(layout.entries());
+        HostMounts.read().requireNoneIn(layout.entries());
     }
 
     private void moveDataTo(Path target) throws IOException {

@@ -29,7 +29,7 @@ record PgVolume(Path directory, String name) {
     static SortedMap<Path, PgVolume> of(Path data) throws IOException {
         var volumes = new TreeMap<Path, PgVolume>();
         var wal = data.resolve(WAL);
-        if (Files.isSymbolicLink(wal) || MountTable.read().has(wal)) {
+        if (Files.isSymbolicLink(wal) || HostMounts.read().has(wal)) {
             volumes.put(wal, new PgVolume(target(wal), WAL));
         }
         var control = data.resolve("global/pg_control");
@@ -86,7 +86,7 @@ record PgVolume(Path directory, String name) {
 
     void moveTo(Path target) throws IOException {
         var entries = entries();
-        MountTable.read().requireNoneIn(entries);
+        HostMounts.read().requireNoneIn(entries);
         PgData.createDirectories(target);
         for (var entry : entries) {
             PgData.move(entry, target.resolve(entry.getFileName()));

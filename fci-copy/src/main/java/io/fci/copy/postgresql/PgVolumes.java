@@ -73,14 +73,14 @@ record PgVolumes(PgLayout layout, String owner) {
 
     private static boolean lacksOnlyItsMark(PgVolume volume, VolumeList known) throws IOException {
         return DurableFile.read(volume.marker()).isBlank() && !volume.entries().isEmpty()
-                && known.mountOf(volume.directory()).equals(Optional.of(MountTable.read().pointOf(volume.directory())));
+                && known.mountOf(volume.directory()).equals(Optional.of(HostMounts.read().pointOf(volume.directory())));
     }
 
     /// Records the volumes of a copy that has them all, also where other copies can read that.
     ///
     /// @return a directory on each volume, in which a probe may write
     List<Path> record() throws IOException {
-        var table = MountTable.read();
+        var table = HostMounts.read();
         var mounts = new LinkedHashMap<PgVolume, Path>();
         mounts.put(new PgVolume(layout.data(), VolumeList.DATA), table.pointOf(layout.data()));
         for (var volume : PgVolume.of(layout.data()).values()) {
@@ -124,11 +124,11 @@ record PgVolumes(PgLayout layout, String owner) {
             return;
         }
         var evidence = new LinkedHashMap<Path, String>();
-        MountTable.configured(Path.of("/etc/fstab")).forEach(point -> evidence.put(point, "is in /etc/fstab"));
+        HostMounts.configured(Path.of("/etc/fstab")).forEach(point -> evidence.put(point, "is in /etc/fstab"));
         recorded().mountOf(directory).ifPresentOrElse(point -> evidence.put(point, "was mounted before"),
                 () -> primary.flatMap(list -> list.mountOf(directory))
                         .ifPresent(point -> evidence.put(point, "is mounted on the primary")));
-        var table = MountTable.read();
+        var table = HostMounts.read();
         for (var each : evidence.entrySet()) {
             if (table.lacks(each.getKey(), directory)) {
                 throw new IOException(
@@ -155,7 +155,7 @@ record PgVolumes(PgLayout layout, String owner) {
         if (!isMarked(volume)) {
             requireMounted(directory, Optional.of(primary));
         }
-        if (!Files.isWritable(MountTable.existing(directory))) {
+        if (!Files.isWritable(HostMounts.existing(directory))) {
             throw new IOException("the primary's " + (volume.isWal() ? "WAL" : "tablespace") + " needs the directory "
                     + directory + " here, owned by " + PgServer.USER);
         }

@@ -167,10 +167,10 @@ class PgFilesTest {
         var fstab = Files.writeString(parent.resolve("fstab"),
                 "# a /x ext4\n\nb /no/my\\040wal xfs nofail 0 2\nc none swap sw\nd /cd udf ro,noauto\n");
         var point = Path.of("/no/my wal");
-        assertThat(MountTable.configured(fstab)).containsExactly(point);
-        assertThat(new MountTable(List.of(Path.of("/no"))).lacks(point, point.resolve("15"))).isTrue();
-        assertThat(new MountTable(List.of(Path.of("/no"))).lacks(point, Path.of("/no/my wal2"))).isFalse();
-        assertThat(new MountTable(List.of(point)).lacks(point, point.resolve("15"))).isFalse();
+        assertThat(HostMounts.configured(fstab)).containsExactly(point);
+        assertThat(new HostMounts(List.of(Path.of("/no"))).lacks(point, point.resolve("15"))).isTrue();
+        assertThat(new HostMounts(List.of(Path.of("/no"))).lacks(point, Path.of("/no/my wal2"))).isFalse();
+        assertThat(new HostMounts(List.of(point)).lacks(point, point.resolve("15"))).isFalse();
     }
 
     @Test

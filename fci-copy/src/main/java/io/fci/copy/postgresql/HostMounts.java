@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The mount table of this process.
-record MountTable(List<Path> points) {
-    static MountTable read() throws IOException {
-        return new MountTable(lines(Path.of("/proc/self/mountinfo")).map(words -> path(words[4])).toList());
+record HostMounts(List<Path> points) {
+    static HostMounts read() throws IOException {
+        return new HostMounts(lines(Path.of("/proc/self/mountinfo")).map(words -> path(words[4])).toList());
     }
 
     /// An unrelated mount point need not be valid UTF-8.
