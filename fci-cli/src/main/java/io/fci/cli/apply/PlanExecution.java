@@ -214,7 +214,7 @@ final class PlanExecution {
         try {
             await(holder);
         } catch (OperationFailedException e) {
-            if (!settings.waits() || !hasGivenUp(groups.get(holder).getStatus())) {
+            if (!settings.waits() || !hasGivenUp(holder)) {
                 throw e;
             }
             // A repeated run would go on too. The failure ends this one before its next disruption.
@@ -238,8 +238,18 @@ final class PlanExecution {
     }
 
     /// Whether the failure was that of a start, so that the earlier resources have stopped.
-    private static boolean hasGivenUp(GroupStatus status) {
-        return status.getState() == GroupStatus.State.STATE_FAILED && status.getResourcesList().stream()
+    private boolean hasGivenUp(String holder) {
+        // The operation fails with its first resource, while the others may still be starting or stopping.
+        poll(() -> {
+            var status = groups.get(holder).getStatus();
+            return status.getState() == GroupStatus.State.STATE_BLOCKED || isAtRest(status);
+        });
+        var status = groups.get(holder).getStatus();
+        return status.getState() == GroupStatus.State.STATE_FAILED && isAtRest(status);
+    }
+
+    private static boolean isAtRest(GroupStatus status) {
+        return status.getResourcesList().stream()
                 .noneMatch(resource -> resource.getState() == ResourceStatus.State.STATE_STARTING
                         || resource.getState() == ResourceStatus.State.STATE_STOPPING);
     }

@@ -141,6 +141,16 @@ class InterruptedApplyPropertyTest {
                 .isEqualTo(new Result(ExitCode.OPERATION_FAILED, List.of("groups/-0a bad", "groups/-1a one")));
     }
 
+    @Example
+    void aGroupTakesOverAProgramFromAFailingRestartThatAlsoStartsAnAddress() throws IOException {
+        var absent = new Service(false, 'a', 3, "one", false);
+        var before = List.of(new Service(true, 'a', 0, "one", false), absent, absent, absent);
+        var after = List.of(new Service(true, 'a', 1, "bad", true), new Service(true, 'a', 0, "one", false), absent,
+                absent);
+        assertThat(deploy(before, after, Optional.empty())).as("%s", output)
+                .isEqualTo(new Result(ExitCode.OPERATION_FAILED, List.of("groups/-0a bad", "groups/-1a one")));
+    }
+
     private Result deploy(List<Service> before, List<Service> after, Optional<Integer> killedAfterWrites)
             throws IOException {
         var site = "s" + ++deployments;
