@@ -303,6 +303,7 @@ public final class FciServer implements AutoCloseable {
         var trimmer = keep(HeapTrimmer.start(() -> journal.state().revision(), clock));
         news.onOverdue(node -> {
             trimmer.suspendForFailover();
+            journal.overdue(node);
             network.neighbours().earlyProbes().overdue(node);
         });
         keep(new VoterChangeExecutor(config.node(), journal, journal, journal, clock, journal.patience(),

@@ -32,8 +32,8 @@ public final class Doubts {
     /// After a common outage the other nodes report their ended leases within this time of this node's return.
     private static final long SHARED_CAUSE_NANOS = 5_000_000_000L;
 
-    /// The failover time includes an ordinary election, so only a slow one is worth a mention.
-    private static final long SLOW_ELECTION_MILLIS = 250;
+    /// An election should end within the lease wait. A shorter delay than this is the exchange of attestations.
+    private static final long SLOW_ELECTION_MILLIS = 20;
 
     private final NodeName self;
     private final long begun;

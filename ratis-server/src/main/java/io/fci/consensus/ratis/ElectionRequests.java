@@ -27,7 +27,7 @@ final class ElectionRequests {
     private final Executor threads;
 
     private interface Request<T> {
-        T of(RatisServer member) throws IOException;
+        T of(RatisServer member) throws IOException, InterruptedException;
     }
 
     /// @param member empty: this node runs no Raft
@@ -80,6 +80,15 @@ final class ElectionRequests {
         });
     }
 
+    void overdue(NodeName node) {
+        elsewhere(present -> {
+            if (present.voter()) {
+                present.promptElection().replace(node);
+            }
+            return true;
+        });
+    }
+
     private <T> CompletableFuture<T> elsewhere(Request<T> request) {
         var present = member.get();
         if (present.isEmpty()) {
@@ -92,6 +101,9 @@ final class ElectionRequests {
                 } catch (IOException | RuntimeException e) {
                     LOG.info("Ratis did not accept a request: error={}", Causes.sentence(e));
                     throw new CompletionException(e);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    throw new CompletionException(new NotDone("this node is stopping"));
                 }
             }, threads);
         } catch (RejectedExecutionException e) {

@@ -129,17 +129,18 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
     /// @param network its directory is kept up to date with this journal's state
     public RaftJournal(PeerNetwork network, Applicator rules, Clock clock, LeaderDuties duties,
             Consumer<Throwable> fatal) {
-        this(network, rules, clock, duties, fatal, RatisSettings.SNAPSHOT_EVERY);
+        this(network, rules, clock, duties, fatal, RatisSettings.SNAPSHOT_EVERY,
+                Timing.of(network.directory().config().profile()));
     }
 
     RaftJournal(PeerNetwork network, Applicator rules, Clock clock, LeaderDuties duties, Consumer<Throwable> fatal,
-            int snapshotEvery) {
+            int snapshotEvery, Timing timing) {
         this.members = network.directory();
         this.config = members.config();
         this.diskProbe = new DiskProbe(config.data());
         this.rules = rules;
         this.clock = clock;
-        this.timing = Timing.of(config.profile());
+        this.timing = timing;
         this.fatal = new Fatal(fatal);
         this.duties = new Duties(new ClusterInitialisation(config, this, duties), this::leads, this.fatal);
         this.applier = new LogApplier(rules, clock, config.clusterId().toString(), this.fatal);
@@ -471,6 +472,12 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
     @Override
     public void standAgainst(NodeName leader) {
         elections.standAgainst(leader);
+    }
+
+    /// The node has missed several lease renewals. If it leads and Raft has not heard it either, the other voters
+    /// elect a successor while its lease expires. Does not block.
+    public void overdue(NodeName node) {
+        elections.overdue(node);
     }
 
     /// Whoever lives answers its leader within this: it is asked twice as often.

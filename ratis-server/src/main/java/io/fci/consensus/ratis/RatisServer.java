@@ -22,6 +22,7 @@ import io.fci.consensus.ratis.workaround.LocalHostLookup;
 import io.fci.consensus.ratis.workaround.LogRecovery;
 import io.fci.consensus.ratis.workaround.MemberResolver;
 import io.fci.consensus.ratis.workaround.OfflineLog;
+import io.fci.consensus.ratis.workaround.PromptElection;
 import io.fci.consensus.ratis.workaround.PromptGrpc;
 import io.fci.consensus.ratis.workaround.RatisInternals;
 import io.fci.consensus.ratis.workaround.Reconnecting;
@@ -80,6 +81,7 @@ final class RatisServer {
     private final boolean voter;
     private final AtomicLong calls = new AtomicLong();
     private final Campaigns campaigns;
+    private final PromptElection promptElection;
     private final LastContact contact;
     private final RaftConfigurator configurator;
     private final CommitRecord commitRecord;
@@ -99,6 +101,7 @@ final class RatisServer {
         this.replica = replica;
         this.contact = new LastContact(context.clock());
         this.campaigns = new Campaigns(server, group, client, calls);
+        this.promptElection = new PromptElection(server, group, timing.electionMin(), timing.silence());
         this.configurator = new RaftConfigurator(server, group, client, calls, timing,
                 () -> context.applier().current().state());
         // The log stream may be ahead of this log.
@@ -110,6 +113,10 @@ final class RatisServer {
 
     Campaigns campaigns() {
         return campaigns;
+    }
+
+    PromptElection promptElection() {
+        return promptElection;
     }
 
     RaftConfigurator configurator() {

@@ -7,6 +7,7 @@ import io.fci.config.NodeConfig.Tls;
 import io.fci.consensus.Change;
 import io.fci.consensus.ratis.leader.LeaderDuties;
 import io.fci.consensus.ratis.settings.CannotStart;
+import io.fci.consensus.ratis.settings.Timing;
 import io.fci.consensus.ratis.statemachine.Applicator;
 import io.fci.core.Cluster;
 import io.fci.core.state.Feature;
@@ -74,6 +75,8 @@ public final class Lab implements AutoCloseable {
     /// Where there are none, the nodes reach each other directly.
     private Optional<Wires> wires = Optional.empty();
     private Profile profile = Profile.LAN;
+    /// Replaces the timing of the profile.
+    private Optional<Timing> timing = Optional.empty();
 
     private Api api = this::serve;
 
@@ -135,6 +138,12 @@ public final class Lab implements AutoCloseable {
         return lab;
     }
 
+    static Lab wiredAndStopped(Path data, Timing timing) {
+        var lab = wiredAndStopped(data, 20_000);
+        lab.timing = Optional.of(timing);
+        return lab;
+    }
+
     private static Lab wiredAndStopped(Path data, int snapshotEvery) {
         var lab = new Lab(data, snapshotEvery, Cluster::apply, Map.of());
         lab.wires = Optional.of(new Wires(addresses(NAMES), lab.ports));
@@ -193,7 +202,7 @@ public final class Lab implements AutoCloseable {
         var credentials = credentials(config);
         var journal = new RaftJournal(PeerNetwork.of(config, credentials), rules, new SystemClock(), NO_DUTIES,
                 cause -> fatal.put(name, cause),
-                snapshotEvery);
+                snapshotEvery, timing.orElse(Timing.of(config.profile())));
         var count = restored.computeIfAbsent(name, n -> new AtomicInteger());
         journal.follow(change -> {
             if (change instanceof Change.Restored(var state) && state.clusterId().isPresent()) {

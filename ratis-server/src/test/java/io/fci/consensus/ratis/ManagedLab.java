@@ -8,6 +8,7 @@ import io.fci.config.MemberDirectory;
 import io.fci.config.NodeConfig;
 import io.fci.consensus.Change;
 import io.fci.consensus.Journal;
+import io.fci.consensus.ratis.settings.Timing;
 import io.fci.consensus.ratis.storage.DataSetup;
 import io.fci.core.Cluster;
 import io.fci.core.command.Command;
@@ -131,7 +132,7 @@ final class ManagedLab implements AutoCloseable {
         }
         var network = new PeerNetwork(directory, Optional.empty());
         var journal = new RaftJournal(network, Cluster::apply, clock, Lab.NO_DUTIES,
-                why -> failures.add(name + ": " + why), snapshotEvery);
+                why -> failures.add(name + ": " + why), snapshotEvery, Timing.of(config.profile()));
         var revision = new AtomicLong();
         journal.follow(change -> {
             if (revision.getAndSet(change.after().revision()) > change.after().revision()) {

@@ -95,6 +95,11 @@ public final class Wires implements AutoCloseable {
         between(from, to).silent.get(connection).set(true);
     }
 
+    /// The same for all of them.
+    void silence(NodeName from, NodeName to) {
+        between(from, to).cut = true;
+    }
+
     private Wire between(NodeName from, NodeName to) {
         return wires.stream().filter(wire -> wire.from.equals(from) && wire.to.equals(to)).findFirst().orElseThrow();
     }

@@ -82,7 +82,7 @@ class LossDetectionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"100, 0", "13000, 13000"})
+    @CsvSource({"10, 0", "100, 100", "13000, 13000"})
     void aSlowElectionIsPartOfTheEvidence(long electionMillis, long reported) {
         var state = Cluster.apply(log.state(),
                 new Entry(0, 0, List.of(Proposal.of(new Command.RaiseLevel(Feature.NEWEST))))).state();

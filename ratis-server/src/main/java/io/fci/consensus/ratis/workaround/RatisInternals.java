@@ -8,6 +8,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLogIndex;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.TimeDuration;
 
 /// Every private member of Ratis that a workaround uses. Some are needed only during a voter change, so [#verify] checks
 /// them all when a node starts.
@@ -63,6 +64,12 @@ public final class RatisInternals {
         START_FOLLOWER(ROLE, "startFollowerState", type(SERVER), Object.class),
         /// Of the role; returns an `Optional`.
         LEADER_STATE(ROLE, "getLeaderState"),
+        /// Of the role; returns an `Optional`.
+        FOLLOWER_STATE(ROLE, "getFollowerState"),
+        /// Of the follower's state; true if it has had no request for the given time, and may campaign.
+        IS_ELECTION_DUE("impl.FollowerState", "roleChangeChecking", TimeDuration.class),
+        /// Of the division; the argument skips the pre-vote.
+        CHANGE_TO_CANDIDATE(SERVER, "changeToCandidate", boolean.class),
         /// Of the leader's state.
         IN_STAGING(LEADER, "inStagingState"),
         /// Of the leader's state.

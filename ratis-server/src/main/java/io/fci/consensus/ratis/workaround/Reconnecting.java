@@ -25,6 +25,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
@@ -38,7 +39,8 @@ import org.slf4j.LoggerFactory;
 /// under way to it, a snapshot perhaps, must arrive. Else the connection is replaced, again and again until the peer is there.
 /// So that nobody waits for the next time, a peer whose machine took no connections and now takes one gets its new one at once.
 ///
-/// A peer whose address or network path changes gets a new connection at once.
+/// A peer whose address or network path changes gets a new connection at once. A follower also checks its connections to
+/// the other followers every few seconds, so that an election need not wait for a handshake.
 ///
 /// Called by one thread; never blocks.
 public final class Reconnecting implements Runnable {
@@ -48,12 +50,17 @@ public final class Reconnecting implements Runnable {
     /// most two seconds apart.
     private static final Duration ENOUGH = Duration.ofSeconds(3);
 
+    /// A follower checks its connection to another follower once in this many runs.
+    private static final int FOLLOWER_CHECK_RUNS = 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(Reconnecting.class);
 
     private final RaftServer server;
     private final RaftGroupId group;
     private final PeerNetwork network;
     private final Map<RaftPeerId, Watched> watched = new HashMap<>();
+    /// For how many runs each peer has been a follower beside this node, modulo [#FOLLOWER_CHECK_RUNS].
+    private final Map<RaftPeerId, Integer> followerRuns = new HashMap<>();
     private final ClientId client;
     private final AtomicLong calls;
     private final Duration patience;
@@ -84,19 +91,38 @@ public final class Reconnecting implements Runnable {
     public void run() {
         var peers = peers();
         watched.keySet().retainAll(peers);
+        followerRuns.keySet().removeIf(peer -> !peers.contains(peer) || !isOtherFollower(peer));
         peers.forEach(peer -> {
             var door = followRoute(peer).door();
             if (!needed(peer)) {
-                unanswered.remove(peer);
                 door.ifPresent(Knocking::forget);
+                if (!isOtherFollower(peer)) {
+                    unanswered.remove(peer);
+                } else if (followerRuns.merge(peer, 0, (runs, _) -> (runs + 1) % FOLLOWER_CHECK_RUNS) == 0) {
+                    check(peer);
+                }
                 return;
             }
-            if (asked.add(peer)) {
-                answer(peer).handle((reply, error) -> error == null ? Status.OK : Status.fromThrowable(error))
-                        .thenAccept(status -> answered(peer, status));
-            }
+            check(peer);
             door.ifPresent(each -> each.knock(() -> isBack(peer)));
         });
+    }
+
+    private void check(RaftPeerId peer) {
+        if (asked.add(peer)) {
+            answer(peer).handle((reply, error) -> error == null ? Status.OK : Status.fromThrowable(error))
+                    .thenAccept(status -> answered(peer, status));
+        }
+    }
+
+    private boolean isOtherFollower(RaftPeerId peer) {
+        try {
+            var leader = server.getDivision(group).getInfo().getLeaderId();
+            return leader != null && !leader.equals(server.getId()) && !leader.equals(peer);
+        } catch (IOException e) {
+            // LifeWatch sees the same and ends the process.
+            return false;
+        }
     }
 
     /// Includes a new voter that the leader is still bringing up to date.
@@ -190,7 +216,7 @@ public final class Reconnecting implements Runnable {
             // Whatever else it says, it has come over this connection.
             default -> false;
         };
-        if (!silent || !needed(peer)) {
+        if (!silent || !(needed(peer) || isOtherFollower(peer))) {
             unanswered.remove(peer);
             asked.remove(peer);
             return;
@@ -219,13 +245,22 @@ public final class Reconnecting implements Runnable {
 
     private void replace(RaftPeerId peer, Status why) {
         Thread.ofVirtual().name("reconnect-" + peer).start(() -> {
-            // Ratis lets calls end for some seconds before it closes a connection, but not for a thread that may not wait.
-            Thread.currentThread().interrupt();
             try {
-                server.getServerRpc().handleException(peer, new IOException(why.toString()), true);
+                replaceNow(server.getServerRpc(), peer, why);
             } finally {
                 asked.remove(peer);
             }
         });
+    }
+
+    /// Clears the calling thread's interrupt status.
+    static void replaceNow(RaftServerRpc transport, RaftPeerId peer, Status why) {
+        // Ratis lets calls end for some seconds before it closes a connection, but not on an interrupted thread.
+        Thread.currentThread().interrupt();
+        try {
+            transport.handleException(peer, new IOException(why.toString()), true);
+        } finally {
+            var _ = Thread.interrupted();
+        }
     }
 }

@@ -27,6 +27,7 @@ import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 /// Places [SafeAppends] and [SafeVotes] between the Ratis server and its gRPC transport, in both directions.
 final class SafeTransport implements GrpcServices {
     private final SafeAppends appends;
+    private final VoteRequests voteRequests = new VoteRequests();
     private final SafeVotes votes;
     private final Optional<MemberResolver> resolver;
     private final GrpcServices grpc;
@@ -35,7 +36,7 @@ final class SafeTransport implements GrpcServices {
     SafeTransport(RaftServer server, Optional<LogRecovery> recovery, Optional<MemberResolver> resolver,
             Function<RaftServer, GrpcServices> transport) {
         this.appends = new SafeAppends(server, recovery);
-        this.votes = new SafeVotes(server, recovery.map(LogRecovery::floor));
+        this.votes = new SafeVotes(server, recovery.map(LogRecovery::floor), voteRequests);
         this.resolver = resolver;
         this.grpc = transport.apply(intercept(server));
     }
@@ -87,6 +88,10 @@ final class SafeTransport implements GrpcServices {
             throw new IOException("this node cannot lead until it has recovered its lost log entries");
         }
         return appends.startElection(request);
+    }
+
+    VoteRequests voteRequests() {
+        return voteRequests;
     }
 
     GrpcServicesImpl grpc() {

@@ -19,9 +19,11 @@ import org.apache.ratis.util.ProtoUtils;
 final class SafeVotes {
     private final RaftServer server;
     private final Optional<VoteFloor> floor;
+    private final VoteRequests requests;
 
-    SafeVotes(RaftServer server, Optional<VoteFloor> floor) {
+    SafeVotes(RaftServer server, Optional<VoteFloor> floor, VoteRequests requests) {
         this.server = server;
+        this.requests = requests;
         this.floor = floor;
     }
 
@@ -63,7 +65,7 @@ final class SafeVotes {
     /// Sends this node's request. A node below its floor sends it too, because the reply has the peer's last entry.
     RequestVoteReplyProto request(RequestVoteRequestProto request, GrpcServices transport) throws IOException {
         var synced = request.getPreVote() ? CompletableFuture.completedFuture(null) : syncAsync(division(request));
-        var reply = transport.requestVote(request);
+        var reply = requests.send(division(request), request, transport);
         if (reply.hasLastEntry()) {
             report(request.getServerRequest().getReplyId(), reply.getLastEntry());
         }

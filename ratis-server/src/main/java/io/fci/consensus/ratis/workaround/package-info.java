@@ -57,6 +57,12 @@
 ///   `ReconnectingTest`. Relies on: `RoleInfo`.
 /// - Has no API to start an election immediately. Workaround: `Campaigns`. Test: `RaftJournalTest`. Relies on: a node
 ///   can send `startLeaderElection` to itself.
+/// - Notices a crashed leader after up to two election timeouts, and waits for another after a failed round.
+///   Workaround: `PromptElection`. Test: `PromptElectionTest`. Relies on: private `roleChangeChecking` of
+///   `FollowerState` and `changeToCandidate` of `RaftServerImpl`.
+/// - Waits for a crashed peer's vote after a refusal and before it votes for a rival, and does not repeat a request
+///   after a broken connection. Workaround: `VoteRequests`. Test: `PromptElectionTest`. Relies on:
+///   `LeaderElection.waitForResults`.
 /// - A leader that cannot write keeps sending heartbeats. Workaround: `Campaigns` steps down. Test:
 ///   `DiskStallHandlerTest`, the safety suite. Relies on: a transfer without a target steps down and writes nothing.
 /// - Serves client and admin calls on the Raft port. Workaround: `Admission`. Test: `TlsTest`. Relies on: gRPC service
