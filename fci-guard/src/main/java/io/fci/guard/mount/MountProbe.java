@@ -13,17 +13,27 @@ public final class MountProbe {
     /// The kernel gives its initial pid namespace a fixed inode number.
     private static final String INITIAL_PID_NAMESPACE = "pid:[4026531836]";
 
+    /// Lists at least one process for each [#view] on this node.
+    public interface Viewers {
+        List<Integer> pids() throws IOException;
+    }
+
     private MountProbe() {}
+
+    /// Equal for processes that see the same mounts.
+    public static String view(int pid) {
+        return new ProcessEntry(pid).view();
+    }
 
     /// May block on a path that lies on dead storage, so the caller bounds the time.
     ///
     /// @return text that follows the node's name: "has /dev/vg/orders mounted at /mnt"
     /// @throws IOException if the answer is unknown
-    public static Optional<String> activeMount(String device, String directory, String type, String options)
-            throws IOException {
+    public static Optional<String> activeMount(String device, String directory, String type, String options,
+            Viewers viewers) throws IOException {
         try {
             return activeMount(new MountSpec(device, directory, type, new MountOptions(options)),
-                    ProcessEntry.self().link("ns/pid").filter(INITIAL_PID_NAMESPACE::equals).isPresent());
+                    ProcessEntry.self().link("ns/pid").filter(INITIAL_PID_NAMESPACE::equals).isPresent(), viewers);
         } catch (InvalidPathException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -52,9 +62,9 @@ public final class MountProbe {
     }
 
     /// @param ownKernel false in a container, where sysfs also shows the mounts of other nodes, such as the owner
-    static Optional<String> activeMount(MountSpec spec, boolean ownKernel) throws IOException {
+    static Optional<String> activeMount(MountSpec spec, boolean ownKernel, Viewers viewers) throws IOException {
         var source = MountSource.of(spec);
-        var place = find(spec, source);
+        var place = find(spec, source, viewers);
         if (place.isEmpty() && ownKernel && BlockDevices.knownMounted(source.devices())) {
             return Optional.of("has the file system of " + spec.device()
                     + " in use (a lazy unmount with open files, or an overlay?)");
@@ -64,10 +74,14 @@ public final class MountProbe {
 
     /// Where the storage is mounted.
     static Optional<String> find(MountSpec spec) throws IOException {
-        return find(spec, MountSource.of(spec));
+        return find(spec, MountSource.of(spec), MountProbe::allPids);
     }
 
-    private static Optional<String> find(MountSpec spec, MountSource source) throws IOException {
+    static List<Integer> allPids() throws IOException {
+        return ProcessEntry.all().stream().map(ProcessEntry::pid).toList();
+    }
+
+    private static Optional<String> find(MountSpec spec, MountSource source, Viewers viewers) throws IOException {
         var self = ProcessEntry.self();
         // Only a name or a bound directory needs the mount point to be recognised.
         String directory = source instanceof MountSource.Block || source instanceof MountSource.Network
@@ -77,7 +91,7 @@ public final class MountProbe {
         if (here.isPresent() || source instanceof MountSource.Bind || source instanceof MountSource.Named) {
             return here;
         }
-        for (var process : ProcessEntry.withOtherMounts()) {
+        for (var process : ProcessEntry.withOtherMounts(viewers.pids().stream().map(ProcessEntry::new).toList())) {
             var there = find(source, process, directory);
             if (there.isPresent()) {
                 return Optional.of(there.get() + " in the mount namespace of process " + process.describe());

@@ -27,9 +27,13 @@ record ProcessEntry(int pid) {
 
     /// One process for each view of the mounts (a namespace and a root directory) other than the caller's.
     static List<ProcessEntry> withOtherMounts() throws IOException {
+        return withOtherMounts(all());
+    }
+
+    static List<ProcessEntry> withOtherMounts(List<ProcessEntry> among) throws IOException {
         var seen = new HashSet<>(List.of(self().view()));
         var found = new ArrayList<ProcessEntry>();
-        for (var process : all()) {
+        for (var process : among) {
             if (seen.add(process.view())) {
                 found.add(process);
             }
@@ -37,7 +41,7 @@ record ProcessEntry(int pid) {
         return found;
     }
 
-    private String view() {
+    String view() {
         // mountinfo is readable even where these links are not.
         return link("ns/mnt").orElse(Integer.toString(pid)) + link("root").orElse("");
     }

@@ -38,16 +38,17 @@ class MountProbeTest {
                 .directory(home.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         try (var next = shell.getOutputStream()) {
             assertThat(shell.inputReader().readLine()).isEqualTo("mounted");
-            assertThat(MountProbe.activeMount(spec, false)).get().asString()
+            assertThat(MountProbe.activeMount(spec, false, MountProbe::allPids)).get().asString()
                     .contains("elsewhere in the mount namespace");
             next.write('\n');
             next.flush();
             assertThat(shell.inputReader().readLine()).isEqualTo("detached");
-            assertThat(MountProbe.activeMount(spec, true)).get().asString().contains("lazy unmount");
+            assertThat(MountProbe.activeMount(spec, true, MountProbe::allPids)).get().asString()
+                    .contains("lazy unmount");
             next.write('\n');
             next.flush();
             assertThat(shell.inputReader().readLine()).isEqualTo("closed");
-            assertThat(MountProbe.activeMount(spec, true)).isEqualTo(Optional.empty());
+            assertThat(MountProbe.activeMount(spec, true, MountProbe::allPids)).isEqualTo(Optional.empty());
         } finally {
             shell.waitFor(scaled(Duration.ofMinutes(1)));
         }

@@ -90,9 +90,7 @@ final class ListenerSearch {
     /// @return the process's executable and the socket that matches
     Optional<String> match(int pid, List<String> fingerprints, String configured) throws IOException {
         var executable = executable(PROC.resolve(Integer.toString(pid)));
-        var suffix = ":" + digest(executable);
-        var wanted = fingerprints.stream().filter(each -> executable.equals(configured) || each.endsWith(suffix))
-                .toList();
+        var wanted = fingerprintsOf(executable, fingerprints, configured);
         return wanted.isEmpty()
                 ? Optional.empty()
                 : listeners(pid).stream()
@@ -100,14 +98,30 @@ final class ListenerSearch {
                         .findFirst().map(listener -> executable + " on " + listener.endpoint());
     }
 
+    /// The part of [#match] that depends on the process alone: it has the executable and any socket.
+    static boolean mayMatch(int pid, List<String> fingerprints, String configured) throws IOException {
+        var process = PROC.resolve(Integer.toString(pid));
+        if (fingerprintsOf(executable(process), fingerprints, configured).isEmpty()) {
+            return false;
+        }
+        try {
+            return !sockets(process).isEmpty();
+        } catch (IOException | UncheckedIOException e) {
+            requireExited(pid, e);
+            return false;
+        }
+    }
+
+    private static List<String> fingerprintsOf(String executable, List<String> fingerprints, String configured) {
+        var suffix = ":" + digest(executable);
+        return fingerprints.stream().filter(each -> executable.equals(configured) || each.endsWith(suffix)).toList();
+    }
+
     private List<Listener> listeners(int pid) throws IOException {
         var process = PROC.resolve(Integer.toString(pid));
         var listeners = new ArrayList<Listener>();
-        try (var descriptors = Files.list(process.resolve("fd"))) {
-            var sockets = new ArrayList<String>();
-            for (var descriptor : descriptors.limit(MAX_DESCRIPTORS).toList()) {
-                Optional.of(target(descriptor)).filter(link -> link.startsWith("socket:")).ifPresent(sockets::add);
-            }
+        try {
+            var sockets = sockets(process);
             var executable = executable(process);
             var namespace = sockets.isEmpty() || executable.isEmpty() ? Optional.<String>empty() : namespace(process);
             for (var protocol : namespace.isPresent() ? PROTOCOLS : List.<String>of()) {
@@ -116,11 +130,25 @@ final class ListenerSearch {
                         .forEach(socket -> listeners.add(new Listener(namespace.get(), table.get(socket), executable)));
             }
         } catch (IOException | UncheckedIOException e) {
-            if (!executable(process).isEmpty()) {
-                throw new IOException("cannot read the sockets of process " + pid + ": " + e, e);
-            }
+            requireExited(pid, e);
         }
         return listeners;
+    }
+
+    private static List<String> sockets(Path process) throws IOException {
+        var sockets = new ArrayList<String>();
+        try (var descriptors = Files.list(process.resolve("fd"))) {
+            for (var descriptor : descriptors.limit(MAX_DESCRIPTORS).toList()) {
+                Optional.of(target(descriptor)).filter(link -> link.startsWith("socket:")).ifPresent(sockets::add);
+            }
+        }
+        return sockets;
+    }
+
+    private static void requireExited(int pid, Exception cause) throws IOException {
+        if (!executable(PROC.resolve(Integer.toString(pid))).isEmpty()) {
+            throw new IOException("cannot read the sockets of process " + pid + ": " + cause, cause);
+        }
     }
 
     private Map<String, Endpoint> table(Path process, String namespace, String protocol) throws IOException {

@@ -2,7 +2,6 @@ package io.fci.guard.executor.probe;
 
 import io.fci.guard.executor.service.PidFile;
 import io.fci.guard.host.Processes;
-import io.fci.guard.linux.BootClock;
 import io.fci.guard.protocol.HandsRequest;
 import java.io.File;
 import java.io.FileInputStream;
@@ -14,19 +13,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Finds a copy of a process resource that runs on this node outside FCI, by its pid file, command line or sockets.
 final class ProcessSearch {
     private static final Path PROC = Path.of("/proc");
-    /// The probes of many groups arrive together and share one scan of `/proc`.
-    private static final long MAX_INDEX_AGE_NANOS = 100_000_000;
     private static final int MAX_FILE_BYTES = 512 * 1_024;
     /// The kernel keeps this many bytes of a program's file name.
     private static final int COMM_BYTES = 15;
@@ -41,11 +40,11 @@ final class ProcessSearch {
 
     private final Processes managed;
     private final Supplier<Set<Integer>> supervised;
-    private Map<String, List<Integer>> byName = Map.of();
-    private long indexedAt = Long.MIN_VALUE / 2;
+    private final ProcessTable table;
 
-    /// @param supervised the pids of the guard's own processes, which the scan need not read
-    ProcessSearch(Processes managed, Supplier<Set<Integer>> supervised) {
+    /// @param supervised the pids of the guard's own processes, which the search need not read
+    ProcessSearch(Processes managed, Supplier<Set<Integer>> supervised, ProcessTable table) {
+        this.table = table;
         this.supervised = supervised;
         this.managed = managed;
     }
@@ -60,10 +59,12 @@ final class ProcessSearch {
             }
         }
         // The owner searches too, and its server may have hundreds of workers.
-        var own = Set.copyOf(members(program));
+        var own = new HashSet<>(members(program));
+        own.addAll(supervised.get());
+        table.update();
         for (var command : CommandForms.of(program.argv())) {
-            for (int pid : candidates(command.getFirst())) {
-                if (!own.contains(pid) && isSameProgram(pid, command, program) && !isManaged(pid)) {
+            for (int pid : candidates(command, own)) {
+                if (isSameProgram(pid, command, program) && !isManaged(pid)) {
                     return Optional.of("runs " + command.getFirst() + " with the same arguments outside of the group"
                             + " (process " + pid + ")");
                 }
@@ -71,9 +72,11 @@ final class ProcessSearch {
         }
         for (var fingerprint : fingerprints) {
             var name = CommandFingerprint.name(fingerprint);
-            for (int pid : index().getOrDefault(name, List.of())) {
-                if (!own.contains(pid) && hasFingerprint(pid, name, fingerprint, program) && isSameNamespace(pid)
-                        && !isManaged(pid)) {
+            var query = "fingerprint\0" + fingerprint + "\0" + new TreeMap<>(program.env()).entrySet().stream()
+                    .map(Object::toString).collect(Collectors.joining("\0"));
+            for (int pid : table.select(Optional.of(name), own, query,
+                    each -> hasFingerprint(each, name, fingerprint, program))) {
+                if (isSameNamespace(pid) && !isManaged(pid)) {
                     return Optional.of("runs " + name + " outside of the group, with the command line that "
                             + program.argv().getFirst() + " gives it (process " + pid + ")");
                 }
@@ -89,8 +92,9 @@ final class ProcessSearch {
             return Optional.empty();
         }
         var configured = new File(program.argv().getFirst()).getCanonicalPath();
-        for (int pid : index().values().stream().flatMap(List::stream).sorted().toList()) {
-            var match = own.contains(pid) ? Optional.<String>empty() : search.match(pid, fingerprints, configured);
+        for (int pid : table.select(Optional.empty(), own, "listener\0" + configured + "\0" + fingerprints,
+                each -> ListenerSearch.mayMatch(each, fingerprints, configured))) {
+            var match = search.match(pid, fingerprints, configured);
             // The units of groups run in that slice. In a container, the path names another file.
             if (match.isPresent() && !isInContainer(pid) && !read(pid, "cgroup").contains("/fci.slice/")
                     && !isManaged(pid)) {
@@ -172,13 +176,27 @@ final class ProcessSearch {
         }
     }
 
-    private List<Integer> candidates(String program) throws IOException {
+    private List<Integer> candidates(List<String> command, Set<Integer> own) throws IOException {
+        var wanted = command.stream().map(ProcessSearch::bytes).toList();
         var pids = new ArrayList<Integer>();
-        for (var executable : CommandForms.executables(program)) {
+        for (var executable : CommandForms.executables(command.getFirst())) {
             var name = bytes(fileName(executable));
-            pids.addAll(index().getOrDefault(name.substring(0, Math.min(name.length(), COMM_BYTES)), List.of()));
+            pids.addAll(table.select(Optional.of(name.substring(0, Math.min(name.length(), COMM_BYTES))), own,
+                    "command\0" + String.join("\0", wanted), pid -> indexOf(wanted, arguments(pid)) >= 0));
         }
         return pids;
+    }
+
+    private static List<String> arguments(int pid) throws IOException {
+        return List.of(read(pid, "cmdline").split("\0", -1));
+    }
+
+    /// Where the command begins in a process's arguments; negative if they do not end with it.
+    private static int indexOf(List<String> wanted, List<String> actual) {
+        // The kernel puts a script's interpreter in front, and the last terminator yields an empty element.
+        int first = actual.size() - 1 - wanted.size();
+        return first >= 0 && fileName(actual.get(first)).equals(fileName(wanted.getFirst()))
+                && actual.subList(first + 1, actual.size() - 1).equals(wanted.subList(1, wanted.size())) ? first : -1;
     }
 
     /// A stale pid file, or one that the owner wrote to shared storage, may name an unrelated process. A daemon writes
@@ -202,11 +220,9 @@ final class ProcessSearch {
     /// Another instance of the same program is told apart by its container, directory or environment.
     private static boolean isSameProgram(int pid, List<String> command, HandsRequest.Spawn program) throws IOException {
         var wanted = command.stream().map(ProcessSearch::bytes).toList();
-        var actual = List.of(read(pid, "cmdline").split("\0", -1));
-        // The kernel puts a script's interpreter in front, and the last terminator yields an empty element.
-        int first = actual.size() - 1 - wanted.size();
-        if (first < 0 || !fileName(actual.get(first)).equals(fileName(wanted.getFirst()))
-                || !actual.subList(first + 1, actual.size() - 1).equals(wanted.subList(1, wanted.size()))) {
+        var actual = arguments(pid);
+        int first = indexOf(wanted, actual);
+        if (first < 0) {
             return false;
         }
         var process = PROC.resolve(Integer.toString(pid));
@@ -268,26 +284,6 @@ final class ProcessSearch {
         }
         // A managed process that exited during the search is in no list either.
         return read(pid, "cmdline").isEmpty() || isChildOfGuard(read(pid, "stat"));
-    }
-
-    private synchronized Map<String, List<Integer>> index() throws IOException {
-        if (BootClock.now() - indexedAt > MAX_INDEX_AGE_NANOS) {
-            var next = new HashMap<String, List<Integer>>();
-            var own = supervised.get();
-            try (var entries = Files.newDirectoryStream(PROC, "[0-9]*")) {
-                for (var entry : entries) {
-                    int pid = Integer.parseInt(entry.getFileName().toString());
-                    var stat = own.contains(pid) ? "" : read(pid, "stat");
-                    if (!stat.isEmpty() && !isChildOfGuard(stat)) {
-                        next.computeIfAbsent(stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')')),
-                                _ -> new ArrayList<>()).add(pid);
-                    }
-                }
-            }
-            byName = next;
-            indexedAt = BootClock.now();
-        }
-        return byName;
     }
 
     /// The parent's pid follows the name and the one-letter state: `42 (name) S 1 ...`.

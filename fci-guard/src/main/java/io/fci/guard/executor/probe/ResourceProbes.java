@@ -15,6 +15,7 @@ import io.fci.guard.host.UnitPlanner;
 import io.fci.guard.linux.IcmpEcho;
 import io.fci.guard.linux.Link;
 import io.fci.guard.linux.RouteNetlink;
+import io.fci.guard.log.Log;
 import io.fci.guard.mount.MountProbe;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
@@ -27,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -42,6 +44,8 @@ public final class ResourceProbes {
     private static final int REMOVE_DELAY_MILLIS = 200;
     /// As many as the log stores for a resource.
     private static final int MAX_LISTENERS = 8;
+    /// By then the start that a probe belongs to has begun.
+    private static final int MAINTENANCE_DELAY_MILLIS = 500;
     private static final int LOOPBACK_INDEX = 1;
     private static final String FOUND = "found";
 
@@ -50,7 +54,9 @@ public final class ResourceProbes {
     private final Chores chores;
     private final LeaseFiles leaseFiles;
     private final Lookout lookout;
+    private final ProcessTable table;
     private final ProcessSearch processes;
+    private final AtomicBoolean maintenancePending = new AtomicBoolean();
     /// The number of runs that may still have processes, by group and resource.
     private final Map<List<String>, Integer> unfinished = new HashMap<>();
     private long runs;
@@ -60,13 +66,14 @@ public final class ResourceProbes {
     }
 
     public ResourceProbes(Machine machine, Examinations programs, Chores chores, LeaseFiles leaseFiles,
-            Reaper reaper, long timeoutNanos, LongSupplier timerClock) {
+            Reaper reaper, long timeoutNanos, LongSupplier timerClock, Log log) {
         this.machine = machine;
         this.programs = programs;
         this.chores = chores;
         this.leaseFiles = leaseFiles;
         this.lookout = new Lookout(MAX_CONCURRENT, MAX_CONCURRENT, timeoutNanos, timerClock);
-        this.processes = new ProcessSearch(machine.processes(), reaper::pids);
+        this.table = new ProcessTable(log);
+        this.processes = new ProcessSearch(machine.processes(), reaper::pids, table);
         chores.after(0, "ending the probes of the previous guard", this::endLeftovers);
     }
 
@@ -97,7 +104,8 @@ public final class ResourceProbes {
             case ProbeRequest.FindAddress(var literal) ->
                 reply.accept(said(demo ? Optional.empty() : address(literal)));
             case ProbeRequest.FindMount(var device, var directory, var type, var options) -> reply.accept(
-                    bounded(request, device, () -> MountProbe.activeMount(device, directory, type, options)));
+                    bounded(request, device, () -> withTable(
+                            () -> MountProbe.activeMount(device, directory, type, options, this::onePerMountView))));
             case ProbeRequest.IdentifyStorage(var at) -> reply.accept(bounded(request, at.device(), () -> Optional.of(
                     String.join("\n", MountProbe.identities(at.device(), at.directory(), at.type(), at.options())))));
             case ProbeRequest.IdentifyUnit(var unit, var claimed) -> reply.accept(bounded(request, unit,
@@ -107,7 +115,7 @@ public final class ResourceProbes {
             case ProbeRequest.FindProcess(var program, var fingerprints) -> reply.accept(demo
                     ? said(Optional.empty())
                     : bounded(List.of(program.claim().group(), program.resource(), program.argv(), fingerprints),
-                            program.argv().getFirst(), () -> processes.find(program, fingerprints)));
+                            program.argv().getFirst(), () -> withTable(() -> processes.find(program, fingerprints))));
             case ProbeRequest.IdentifyProcess(var program) -> reply.accept(demo
                     ? said(Optional.empty())
                     : bounded(request, program.argv().getFirst(), () -> processes.identify(program)));
@@ -122,6 +130,26 @@ public final class ResourceProbes {
             case ProbeRequest.Ping(var literal, var limitMillis) -> reply.accept(said(ping(literal, limitMillis)));
             case ProbeRequest.Run(var command) -> run(command, reply);
         }
+    }
+
+    private List<Integer> onePerMountView() throws IOException {
+        table.update();
+        return table.onePerMountView(MountProbe::view);
+    }
+
+    /// Runs a search that uses the process table, and schedules the work that makes later ones cheaper.
+    private Optional<String> withTable(Search search) throws IOException, RefusedException {
+        var found = search.find();
+        if (table.needsMaintenance() && maintenancePending.compareAndSet(false, true)) {
+            chores.afterStarts(MAINTENANCE_DELAY_MILLIS, "updating the table of processes", () -> {
+                try {
+                    table.maintain();
+                } finally {
+                    maintenancePending.set(false);
+                }
+            });
+        }
+        return found;
     }
 
     /// A search may hang on dead storage, so it runs on a thread that can be abandoned.

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ProcessSearchTest {
     @TempDir
     private Path directory;
+    /// Shared by all searches of a test, as in the guard.
+    private final ProcessTable table = new ProcessTable(_ -> {});
     private String script;
     private Process shell;
     private String pid;
@@ -137,7 +139,7 @@ class ProcessSearchTest {
         var own = builder.start();
         try {
             assertThat(own.inputReader().readLine()).isNotNull();
-            return new ProcessSearch(processes, Set::of).identify(program);
+            return new ProcessSearch(processes, Set::of, table).identify(program);
         } finally {
             own.getOutputStream().close();
             own.waitFor();
@@ -158,7 +160,7 @@ class ProcessSearchTest {
     }
 
     private ProcessSearch search() throws IOException {
-        return new ProcessSearch(LoopbackMachine.in(directory).processes(), Set::of);
+        return new ProcessSearch(LoopbackMachine.in(directory).processes(), Set::of, table);
     }
 
     private static HandsRequest.Spawn program(List<String> command, String port, Optional<String> workingDirectory,
