@@ -39,6 +39,16 @@ record Disk(Path path, DeviceNumber number, String sequence, Optional<String> bt
         return !now.isEmpty() && !sequence.isEmpty() && !now.equals(sequence);
     }
 
+    /// Whether it has been neither removed nor replaced.
+    boolean isAttached() throws IOException {
+        return Files.exists(number.sysfs()) && !replaced();
+    }
+
+    /// Whether the mount has this disk's own number, which unlike an anonymous one outlives the mount.
+    boolean carriesDirectly(Mount mount) throws IOException {
+        return mount.device().equals(number) && isAttached();
+    }
+
     /// Its device file, unless that has been removed.
     Optional<Path> file() throws IOException {
         return BlockDevices.number(path).filter(number::equals).map(_ -> path);

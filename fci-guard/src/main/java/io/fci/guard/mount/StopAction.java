@@ -2,8 +2,8 @@ package io.fci.guard.mount;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -96,7 +96,9 @@ record StopAction(MountSpec spec, RecordStore store, boolean shareable, Duration
         var others = store.others();
         boolean network = NetworkShare.isNetwork(spec.type());
         boolean whole = record.exclusive() && !(network && shareable) && !sharedWith(record, others, table);
-        var copies = original.isPresent() && !network ? copiesOf(original.get(), table) : Set.<MountKey>of();
+        var copied = original.filter(_ -> !network);
+        var copies = new HashSet<MountKey>();
+        copied.ifPresent(mount -> copies.addAll(copiesIn(table, mount)));
         // If the start mounted nothing, a mount of the device elsewhere is not the resource's.
         boolean everywhere = whole && record.identity().isPresent();
         UnmountPass.Ownership ownership = mount -> original.map(MountKey::of).equals(Optional.of(MountKey.of(mount)))
@@ -107,6 +109,16 @@ record StopAction(MountSpec spec, RecordStore store, boolean shareable, Duration
         var eviction = new MountEviction();
         var lastUsers = List.<MountUsers.User>of();
         long deadline = System.nanoTime() + patience.toNanos();
+        if (copied.isPresent()) {
+            if (disk.isPresent() && disk.get().carriesDirectly(copied.get())
+                    && freesDisk(new UnmountPass(ownership, otherGroups, whole), disk.get())) {
+                return;
+            }
+            // An anonymous device number identifies a file system only while it is mounted, so this comes first.
+            for (var process : ProcessEntry.withOtherMounts()) {
+                copies.addAll(copiesIn(process.mounts(), copied.get()));
+            }
+        }
         // While a user is left, no other file system can get the share's device number.
         boolean shareInUse = network && original.isPresent() && new ShareUsers(record, original.get(), ownership, whole)
                 .evict(eviction, Collections.min(List.of(MAX_SHARE_EVICTION, patience.dividedBy(2))));
@@ -140,6 +152,15 @@ record StopAction(MountSpec spec, RecordStore store, boolean shareable, Duration
         }
     }
 
+    /// The unmount usually propagates to every copy. The kernel then proves that the disk is free, which saves
+    /// searching all processes for other mount namespaces.
+    private static boolean freesDisk(UnmountPass pass, Disk disk) throws IOException {
+        try (var _ = new ProgressReporter(Optional.of(disk.number()))) {
+            pass.runInOwnNamespace();
+        }
+        return pass.obstacles().isEmpty() && disk.free() && disk.isAttached();
+    }
+
     /// Resources may share a btrfs or an export. The last one to stop proves that it is free.
     private static boolean sharedWith(MountRecord record, List<MountRecord> others, MountTable table)
             throws IOException {
@@ -158,14 +179,8 @@ record StopAction(MountSpec spec, RecordStore store, boolean shareable, Duration
         }
     }
 
-    /// An anonymous device number identifies a file system only while it is mounted, so this is collected beforehand.
-    private static Set<MountKey> copiesOf(Mount original, MountTable table) throws IOException {
-        var mounts = new ArrayList<>(table.mounts());
-        for (var process : ProcessEntry.withOtherMounts()) {
-            process.mounts().mounts().stream().filter(mount -> mount.device().equals(original.device()))
-                    .forEach(mounts::add);
-        }
-        return mounts.stream().filter(mount -> mount.device().equals(original.device())).map(MountKey::of)
+    private static Set<MountKey> copiesIn(MountTable table, Mount original) {
+        return table.mounts().stream().filter(mount -> mount.device().equals(original.device())).map(MountKey::of)
                 .collect(Collectors.toSet());
     }
 

@@ -36,10 +36,15 @@ final class UnmountPass {
 
     void run() throws IOException {
         // First here, because propagation removes most copies.
-        clear(self);
+        runInOwnNamespace();
         for (var process : ProcessEntry.withOtherMounts()) {
             clear(process);
         }
+    }
+
+    /// Reads no other process.
+    void runInOwnNamespace() throws IOException {
+        clear(self);
     }
 
     boolean progressed() {
