@@ -29,6 +29,9 @@ import java.util.stream.Stream;
 /// Only the source is looked at on the way out and only the destination on the way in, so a node whose gate is closed can
 /// still talk to the next owner of an address.
 ///
+/// Each chain tests the lease before any address, so an open gate costs a packet one lookup per hook. Only the rules
+/// for renewals come earlier, because they apply while the gate is open.
+///
 /// Probe ports on the node's own addresses are covered too, because the kernel accepts connections for a listener that
 /// hangs. Their packets are dropped: a reset would need a kernel module without which the whole table fails to load.
 final class GateRules {
@@ -84,25 +87,27 @@ final class GateRules {
                     %s
                     chain arriving {
                         type filter hook prerouting priority -300; policy accept;
-                        ip daddr @vips4 %s != @lease counter drop
-                        ip6 daddr @vips6 %3$s != @lease counter drop
-                        ip daddr . tcp dport @probes4 %3$s != @lease counter drop
-                        ip6 daddr . tcp dport @probes6 %3$s != @lease counter drop
                         ip daddr %s ip protocol %s drop
+                        %s @lease accept
+                        ip daddr @vips4 counter drop
+                        ip6 daddr @vips6 counter drop
+                        ip daddr . tcp dport @probes4 counter drop
+                        ip6 daddr . tcp dport @probes6 counter drop
                     }
                     chain leaving {
                         type filter hook postrouting priority 300; policy accept;
-                        ip saddr @vips4 %3$s != @lease counter drop
-                        ip6 saddr @vips6 %3$s != @lease counter drop
                         %s
+                        %5$s @lease accept
+                        ip saddr @vips4 counter drop
+                        ip6 saddr @vips6 counter drop
                     }
                     chain answering {
                         type filter hook output priority 300; policy accept;
                         icmp type destination-unreachable icmp code port-unreachable @th,136,8 41 counter drop
                     }
                 }
-                """.formatted(sets(covered) + probeSets(probes), renewal(times), LEASED, GateRenewal.SELF,
-                GateRenewal.PROTOCOL, toRenewal(times));
+                """.formatted(sets(covered) + probeSets(probes), renewal(times), GateRenewal.SELF,
+                GateRenewal.PROTOCOL, LEASED, toRenewal(times));
     }
 
     /// Where a [GateRenewal] is read. What has closed stays closed.

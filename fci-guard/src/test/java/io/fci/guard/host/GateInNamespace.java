@@ -49,6 +49,7 @@ final class GateInNamespace {
         coversAddresses(tables);
         coversAProbePortUntilItsLastAddressIsGone(tables);
         aProbePortListensOnlyWhileItIsCovered(tables);
+        passesPacketsOnlyWhileOpen(tables);
         hooksANewInterface(tables);
         hooksWhatStaysWhileOthersComeAndGo(tables, notes);
         prolongsOnlyWhatIsOpen(tables);
@@ -161,6 +162,58 @@ final class GateInNamespace {
             assertThat(rules()).doesNotContain("10.1.2.11");
         }
         listeners.closeAll();
+    }
+
+    private static void passesPacketsOnlyWhileOpen(GateTables tables) throws Exception {
+        var addresses = List.of("10.1.2.3", "10.1.2.11", "fd00::5", "fd00::11");
+        for (var address : addresses) {
+            Shell.run("ip", "address", "add", address, "dev", "lo");
+        }
+        tables.cover(V4);
+        tables.cover(V6);
+        tables.coverProbe(V4, PROBE4);
+        tables.coverProbe(V6, PROBE6);
+        try (var netlink = NfTables.open()) {
+            assertThat(deliveredPackets()).as("closed").containsExactly("other4", "other6");
+            netlink.apply(GateRules.open(true), 600_000);
+            assertThat(deliveredPackets()).as("open").containsExactly("to4", "from4", "probe4", "other4", "to6",
+                    "from6", "probe6", "other6");
+            netlink.apply(GateRules.close(true), 0);
+            assertThat(deliveredPackets()).as("closed again").containsExactly("other4", "other6");
+        }
+        tables.uncoverAll();
+        for (var address : addresses) {
+            Shell.run("ip", "address", "flush", "dev", "lo", "to", address);
+        }
+    }
+
+    /// Datagrams test each direction alone. A packet to the renewal address must never be delivered.
+    private static List<String> deliveredPackets() throws Exception {
+        return Shell.run("python3", "-c", """
+                import contextlib, select, socket
+                def report(name, receiver):
+                    if select.select([receiver], [], [], 0.2)[0]:
+                        print(name)
+                def datagram(name, family, source, target, kind=socket.SOCK_DGRAM, protocol=0):
+                    receiver, sender = (socket.socket(family, kind, protocol) for _ in range(2))
+                    receiver.bind((target, 0))
+                    sender.bind((source, 0))
+                    with contextlib.suppress(PermissionError):
+                        sender.sendto(b"x", receiver.getsockname())
+                    report(name, receiver)
+                def connection(name, family, address, port):
+                    listener, client = socket.create_server((address, port), family=family), socket.socket(family)
+                    client.setblocking(False)
+                    client.connect_ex((address, port))
+                    report(name, listener)
+                for v, family, vip, own in (("4", socket.AF_INET, "10.1.2.3", "10.1.2.11"),
+                                            ("6", socket.AF_INET6, "fd00::5", "fd00::11")):
+                    datagram("to" + v, family, own, vip)
+                    datagram("from" + v, family, vip, own)
+                    connection("probe" + v, family, own, 9999)
+                    connection("other" + v, family, own, 9998)
+                datagram("renewal", socket.AF_INET, "127.0.0.1", "%s", socket.SOCK_RAW, %d)
+                """.formatted(GateRenewal.SELF, GateRenewal.PROTOCOL)).lines().toList();
     }
 
     private static void hooksANewInterface(GateTables tables) throws Exception {

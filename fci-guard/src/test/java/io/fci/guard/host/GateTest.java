@@ -21,6 +21,17 @@ class GateTest {
     }
 
     @Test
+    void anOpenGateLooksUpNoAddress() {
+        var rules = GateRules.filter(List.of(InetAddress.ofLiteral("10.1.2.3")), List.of(),
+                GateTimes.upTo(300_000_000));
+        for (var chain : List.of("chain arriving", "chain leaving")) {
+            int start = rules.indexOf(chain);
+            assertThat(rules.substring(start, rules.indexOf('}', start))).as(chain).containsOnlyOnce("@lease accept");
+            assertThat(rules.substring(start, rules.indexOf("@lease accept", start))).as(chain).doesNotContain("@");
+        }
+    }
+
+    @Test
     void onTheWayOutOnlyTheSourceCountsAndOnTheWayInOnlyTheDestination() {
         // A node whose gate is closed must be able to talk to the next owner of the address.
         var rules = GateRules.filter(List.of(InetAddress.ofLiteral("10.1.2.3"), InetAddress.ofLiteral("fd00::5")),
