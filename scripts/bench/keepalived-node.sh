@@ -24,7 +24,7 @@ vrrp_instance bench {
     resign
   }
   virtual_ipaddress {
-    $(cat "$shared/service-address")/32
+    $(sed 's|$|/32|' "$shared/service-address")
   }
 }
 CONF

@@ -4,7 +4,6 @@ import io.fci.v1.Group;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -12,7 +11,7 @@ import java.util.stream.Stream;
 
 /// Committed writes of FCI and of etcd. Each has the machine to itself for its turn, so that neither pays for the other's idling.
 final class ApiBench implements Runnable {
-    private static final String RELEASE = "earlier release";
+    private static final String RATE = "writes a second";
 
     private final Results results = new Results();
     private final Results profile = new Results();
@@ -20,7 +19,7 @@ final class ApiBench implements Runnable {
     private final List<Integer> clients;
     private final int connections;
     private final String target;
-    private final Optional<String> release;
+    private final List<Build> builds;
     private final int runs;
     private final Duration warmUp;
     private final Duration time;
@@ -30,7 +29,8 @@ final class ApiBench implements Runnable {
         clients = options.numbers("--clients", 1, 64);
         connections = options.number("--connections", 1);
         target = options.oneOf("--to", "leader", "follower");
-        release = options.value("--release");
+        builds = Build.all(options).stream().filter(build -> build.release().isPresent() || systems.contains("fci"))
+                .toList();
         runs = options.number("--runs", 2);
         warmUp = options.secondsOrZero("--warm-up", 10);
         time = options.seconds("--seconds", 8);
@@ -39,20 +39,15 @@ final class ApiBench implements Runnable {
     @Override
     public void run() {
         for (int run = 0; run < runs; run++) {
-            if (systems.contains("fci")) {
-                Testbed.withFci(3, "lan", testbed -> fci("FCI", testbed));
-            }
-            release.ifPresent(dist -> Testbed.withFci(3, List.of("--profile", "lan", "--dist", dist),
-                    testbed -> fci(RELEASE, testbed)));
+            Turns.inRound(run, builds)
+                    .forEach(build -> FciCluster.with(build, "lan", cluster -> fci(build.subject("FCI"), cluster)));
             if (systems.contains("etcd")) {
                 Testbed.withPeer("etcd", this::etcd);
             }
         }
         System.out.println(results.table(List.of(new Results.Ratio("FCI", "etcd"))));
         var targets = new Targets(results);
-        var throughput = "64 clients: writes a second";
-        targets.ratioAtLeast(throughput + ", against the earlier release", new Results.Cell(throughput, "FCI"),
-                new Results.Cell(throughput, RELEASE), 1);
+        targets.againstRelease(_ -> true, measure -> measure.endsWith(RATE));
         System.out.println(targets.table());
         System.out.println(profile.table(List.of()));
         System.out.printf("""
@@ -62,10 +57,8 @@ final class ApiBench implements Runnable {
                 """, Machine.version("etcd"), time.toSeconds(), warmUp.toSeconds(), target, connections);
     }
 
-    private void fci(String system, Testbed testbed) {
-        try (var cluster = new FciCluster(testbed)) {
-            turn(system, testbed, cluster::leader, node -> new FciStore(cluster.connect(List.of(node))));
-        }
+    private void fci(String system, FciCluster cluster) {
+        turn(system, cluster.testbed, cluster::leader, node -> new FciStore(cluster.connect(List.of(node))));
     }
 
     private void etcd(Testbed testbed) {
@@ -105,7 +98,7 @@ final class ApiBench implements Runnable {
         ThreadTimes.of(testbed).since(threads, load.millis().count(), profile, system + ": a write, all nodes, " + who);
         results.add(who + ": median latency, ms", system, load.millis().median());
         results.add(who + ": p99 latency, ms", system, load.millis().p99());
-        results.add(who + ": writes a second", system, load.perSecond());
+        results.add(who + ": " + RATE, system, load.perSecond());
         results.add(who + ": processor time of all nodes for a write, ms", system, used / load.millis().count());
     }
 

@@ -6,27 +6,22 @@ import java.util.stream.IntStream;
 
 /// How long `fci apply` takes to create and start new groups in an empty cluster.
 final class ApplyTrial {
-    static final String TOTAL = "`fci apply`, s";
-    static final String PER_GROUP = "`fci apply`, ms per group";
+    private static final String TOTAL = "`fci apply`, s";
+    private static final String PER_GROUP = "`fci apply`, ms per group";
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
     private ApplyTrial() {}
 
-    static String subject(int groups) {
-        return groups + " new groups";
-    }
-
-    static void run(int groups, Results results) {
-        Testbed.withFci(3, "lan", testbed -> {
+    static void run(Build build, int groups, Results results) {
+        var subject = build.subject(groups + " new groups");
+        FciCluster.with(build, "lan", cluster -> {
             var file = Testbed.DIRECTORY.resolve("groups.yaml");
             Machine.write(file,
                     IntStream.range(0, groups).mapToObj(ApplyTrial::definition).collect(Collectors.joining()));
-            try (var cluster = new FciCluster(testbed)) {
-                cluster.awaitNodes();
-                double millis = cluster.commandMillis(LIMIT, "apply", "-f", file.toString());
-                results.add(TOTAL, subject(groups), millis / 1e3);
-                results.add(PER_GROUP, subject(groups), millis / groups);
-            }
+            cluster.awaitNodes();
+            double millis = cluster.commandMillis(LIMIT, "apply", "-f", file.toString());
+            results.add(TOTAL, subject, millis / 1e3);
+            results.add(PER_GROUP, subject, millis / groups);
         });
     }
 

@@ -4,11 +4,13 @@ import static io.fci.acceptance.Eventually.eventually;
 
 import io.fci.acceptance.Shell;
 import io.fci.client.FciClient;
+import io.fci.v1.GetGroupRequest;
 import io.fci.v1.GroupStatus;
 import io.fci.v1.NodeStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,6 +26,15 @@ final class FciCluster implements AutoCloseable {
         this.client = connect(testbed.nodes());
     }
 
+    /// Runs the work on a new cluster of three.
+    static void with(Build build, String profile, Consumer<FciCluster> work) {
+        Testbed.withFci(build, 3, profile, testbed -> {
+            try (var cluster = new FciCluster(testbed)) {
+                work.accept(cluster);
+            }
+        });
+    }
+
     FciClient connect(List<String> nodes) {
         return FciClient.builder().endpoints(endpoints(nodes)).plaintext().budget(PATIENCE).build();
     }
@@ -32,6 +43,12 @@ final class FciCluster implements AutoCloseable {
         return client.nodes().list().stream().filter(node -> node.getStatus().getLeader())
                 .map(node -> bare(node.getName()))
                 .findFirst().orElseThrow(() -> new AssertionError("no node leads"));
+    }
+
+    /// The Raft term, from a linearizable read of any existing group.
+    long term(String group) {
+        return client.groups().read(GetGroupRequest.newBuilder().setName("groups/" + group).build()).getHeader()
+                .getTerm();
     }
 
     void awaitNodes() {
@@ -79,9 +96,13 @@ final class FciCluster implements AutoCloseable {
     }
 
     double commandMillis(Duration limit, String... arguments) {
-        return Shell.run(Map.of("FCI_ENDPOINTS", String.join(",", endpoints(testbed.nodes()))), limit,
-                Stream.concat(Stream.of(Testbed.DIRECTORY + "/dist/bin/fci"), Stream.of(arguments)).toList()).orFail()
-                .took().toNanos() / 1e6;
+        return command(limit, testbed.nodes(), arguments).took().toNanos() / 1e6;
+    }
+
+    /// Runs the cluster's own `fci` against these nodes.
+    Shell.Ran command(Duration limit, List<String> nodes, String... arguments) {
+        return Shell.run(Map.of("FCI_ENDPOINTS", String.join(",", endpoints(nodes))), limit,
+                Stream.concat(Stream.of(Testbed.DIRECTORY + "/dist/bin/fci"), Stream.of(arguments)).toList()).orFail();
     }
 
     private static String bare(String node) {

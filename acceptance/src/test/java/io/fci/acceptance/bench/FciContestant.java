@@ -34,6 +34,12 @@ record FciContestant(FciCluster cluster) implements Contestant {
         System.err.println("FCI: " + cluster.owner(Service.GROUP) + " owns, " + cluster.leader() + " leads");
     }
 
+    /// Lets every node run the group once, so that the first sample does not pay for loading that code.
+    void warmUp() {
+        settle();
+        testbed().nodes().forEach(_ -> cluster.move(Service.GROUP, nodeAfter(cluster.owner(Service.GROUP))));
+    }
+
     /// Moves the group to the leader, or away from it.
     void place(boolean onTheLeader) {
         var leader = cluster.leader();

@@ -7,6 +7,8 @@ import java.util.List;
 
 /// keepalived as `scripts/bench/keepalived-node.sh` sets it up. In a planned move the master resigns with an advertisement of priority 0.
 record Keepalived(Testbed testbed) implements Contestant {
+    static final String SUBJECT = "keepalived";
+
     @Override
     public void settle() {
         testbed.nodes().forEach(node -> resign(node, "0"));

@@ -28,9 +28,9 @@ final class Machine {
                 read(Path.of("/proc/loadavg")).split(" ")[0], commit());
     }
 
+    /// Of the build, because a report changes the checkout's documentation between its runs.
     private static String commit() {
-        var described = attempt(List.of("git", "describe", "--always", "--dirty"));
-        return described.code() == 0 ? described.out().strip() : "unknown";
+        return read(Path.of("dist/lib/commit")).strip();
     }
 
     static String version(String program) {

@@ -1,11 +1,12 @@
 package io.fci.acceptance.bench;
 
-import io.fci.acceptance.bench.Results.Cell;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -14,19 +15,20 @@ import java.util.stream.Stream;
 final class PeersBench implements Runnable {
     /// A node that has just started still takes processor time from its neighbours, which on machines of their own it would not.
     private static final Duration AFTER_A_START = Duration.ofSeconds(3);
-    private static final String KEEPALIVED = "keepalived";
     private static final String PACEMAKER = "Pacemaker";
     private static final String ADDRESS_ONLY = ", address only";
     private static final String LATER_MOVE = "later move";
     private static final String HOST_LOST = "host lost";
     private static final String LEADER_LOST = "host lost, owner leads";
-    private static final String RELEASE = "earlier release, lan";
+    private static final List<String> COMMON_CASES = List.of("start", "idle", "move", "move-address", "killed",
+            "host-lost");
 
     private final Results results = new Results();
     private final Results profile = new Results();
     private final List<String> systems;
     private final List<String> cases;
-    private final Optional<String> release;
+    private final Optional<Build> release;
+    private final List<Trial> trials;
     private final int runs;
     private final int moves;
     private final Idle idle;
@@ -34,11 +36,15 @@ final class PeersBench implements Runnable {
     PeersBench(Options options) {
         systems = options.someOf("--only", "fci", "fci-vm", "fci-lan", "fci-fast", "release", "keepalived",
                 "pacemaker");
-        release = options.value("--release");
+        release = Build.release(options);
         if (release.isEmpty() && systems.contains("release") && options.value("--only").isPresent()) {
             throw new IllegalArgumentException("--only release needs --release DIST");
         }
-        cases = options.someOf("--case", "start", "idle", "move", "move-address", "killed", "host-lost");
+        trials = List.of(new SlowestFailoverTrial(options), new CrowdedHostsTrial(options),
+                new WaitingClientsTrial(options), new TrafficTrial(options, systems.contains("keepalived")));
+        cases = options.someOf("--case",
+                Stream.concat(COMMON_CASES.stream(), trials.stream().flatMap(trial -> trial.cases().stream()))
+                        .toArray(String[]::new));
         runs = options.number("--runs", 10);
         moves = options.number("--moves", 5);
         idle = new Idle(options.seconds("--settle", 60), options.seconds("--seconds", 10));
@@ -47,13 +53,49 @@ final class PeersBench implements Runnable {
     @Override
     public void run() {
         Service.install();
-        // Idling takes long and is a mean already, so only the first run does it.
-        round(cases);
-        var repeated = cases.stream().filter(name -> !name.equals("idle")).toList();
-        for (int run = 1; run < runs && !repeated.isEmpty(); run++) {
-            round(repeated);
+        // The samples so far are printed even if a later one is invalid.
+        try {
+            runCommonCases();
+            selectedTrials().forEach(trial -> trial.run(cases, buildsWith(Trial.PROFILE.name()), results));
+        } finally {
+            print();
         }
-        System.out.println(results.table(Stream.of(KEEPALIVED, PACEMAKER)
+    }
+
+    private void runCommonCases() {
+        var wanted = cases.stream().filter(COMMON_CASES::contains).toList();
+        for (int run = 0; run < runs && !wanted.isEmpty(); run++) {
+            round(run, wanted);
+            // Idling takes long and is a mean already, so only the first run does it.
+            wanted = wanted.stream().filter(name -> !name.equals("idle")).toList();
+        }
+    }
+
+    private List<Trial> selectedTrials() {
+        return trials.stream().filter(trial -> trial.cases().stream().anyMatch(cases::contains)).toList();
+    }
+
+    private List<String> currentProfiles() {
+        return Stream.of("vm", "lan", "fast")
+                .filter(name -> systems.contains("fci") || systems.contains("fci-" + name)).toList();
+    }
+
+    /// The release runs with the same profiles as this tree, or alone with the default one.
+    private List<Build> buildsWith(String name) {
+        var profiles = currentProfiles();
+        var builds = new ArrayList<Build>();
+        if (profiles.contains(name)) {
+            builds.add(Build.CURRENT);
+        }
+        var ofRelease = profiles.isEmpty() ? List.of(Trial.PROFILE.name()) : profiles;
+        release.filter(_ -> systems.contains("release"))
+                .filter(build -> ofRelease.stream().map(build::nearestProfile).anyMatch(name::equals))
+                .ifPresent(builds::add);
+        return builds;
+    }
+
+    private void print() {
+        System.out.println(results.table(Stream.of(Keepalived.SUBJECT, PACEMAKER)
                 .flatMap(peer -> Stream.of("FCI vm", "FCI lan", "FCI fast").map(fci -> new Results.Ratio(fci, peer)))
                 .toList()));
         System.out.println(targets().table());
@@ -70,79 +112,54 @@ final class PeersBench implements Runnable {
                         %s
                         """,
                 Outage.METHOD, Machine.version("keepalived"), Machine.version("pacemakerd"), idle.method());
+        selectedTrials().forEach(trial -> System.out.println(trial.method()));
     }
 
     private Targets targets() {
         var targets = new Targets(results);
-        var lost = Outage.measure(HOST_LOST);
-        targets.ratioAtMost("FCI fast: host lost, ms, against keepalived", new Cell(lost, "FCI fast"),
-                new Cell(lost, KEEPALIVED), 0.9);
-        targets.ratioAtMost("FCI fast: host lost while the owner leads, ms, against keepalived",
-                new Cell(Outage.measure(LEADER_LOST), "FCI fast"), new Cell(lost, KEEPALIVED), 0.9);
-        var lan = new Cell(lost, "FCI lan");
-        targets.ratioAtMost("FCI lan: host lost, ms, against the earlier release", lan, new Cell(lost, RELEASE), 1.0);
-        targets.ratioAtMost("FCI vm: host lost, ms, against lan", new Cell(lost, "FCI vm"), lan, 1.6);
-        targets.ratioAtMost("FCI vm: host lost while the owner leads, ms, against lan while it does not",
-                new Cell(Outage.measure(LEADER_LOST), "FCI vm"), lan, 1.6);
-        var move = Outage.measure(LATER_MOVE);
-        for (var fci : List.of("FCI vm", "FCI lan", "FCI fast")) {
-            targets.ratioAtMost(fci + ": later move of an address alone, ms, against keepalived",
-                    new Cell(move, fci + ADDRESS_ONLY), new Cell(move, KEEPALIVED), 1.0);
-            targets.ratioAtMost(fci + ": later move with a process, ms, against keepalived", new Cell(move, fci),
-                    new Cell(move, KEEPALIVED), 1.3);
+        for (var trial : trials) {
+            trial.addTargets(targets, Trial.FCI);
+            trial.addTargets(targets, Build.releaseSubject(Trial.FCI));
         }
-        targets.ratioAtMost("FCI vm: idle CPU, %, against Pacemaker", new Cell(Idle.CPU, "FCI vm"),
-                new Cell(Idle.CPU, PACEMAKER), 1.5);
-        targets.atMost("FCI vm: " + Idle.WAKE_UPS, new Cell(Idle.WAKE_UPS, "FCI vm"), 200);
-        targets.atMost("FCI vm: " + Idle.RSS, new Cell(Idle.RSS, "FCI vm"), 230);
+        Predicate<String> isRate = measure -> TrafficTrial.isRate(measure) || measure.equals(WaitingClientsTrial.RESET);
+        targets.againstRelease(isRate.negate(), isRate);
         return targets;
     }
 
-    private void round(List<String> wanted) {
+    private void round(int run, List<String> wanted) {
         boolean withProcess = !wanted.equals(List.of("move-address"));
         for (var times : List.of("vm", "lan", "fast")) {
-            if (systems.contains("fci") || systems.contains("fci-" + times)) {
+            for (var build : Turns.inRound(run, buildsWith(times))) {
                 if (withProcess) {
-                    Testbed.withFci(3, times, testbed -> fci("FCI " + times, testbed, wanted));
+                    FciCluster.with(build, times, cluster -> fci(build.subject("FCI " + times), cluster, wanted));
                 }
                 if (wanted.contains("move-address")) {
-                    Testbed.withFci(3, times, testbed -> moveAddress("FCI " + times + ADDRESS_ONLY, testbed));
+                    FciCluster.with(build, times, cluster -> turn(build.subject("FCI " + times + ADDRESS_ONLY),
+                            FciContestant.createAddressOnly(cluster), List.of("move")));
                 }
             }
-        }
-        if (systems.contains("release") && release.isPresent() && withProcess) {
-            Testbed.withFci(3, List.of("--profile", "lan", "--dist", release.get()),
-                    testbed -> fci(RELEASE, testbed, wanted));
         }
         if (systems.contains("keepalived")) {
             // Every move of keepalived is that of an address alone.
             var own = wanted.stream().map(name -> name.equals("move-address") ? "move" : name).toList();
-            Testbed.withPeer("keepalived", testbed -> turn(KEEPALIVED, new Keepalived(testbed), own));
+            Testbed.withPeer("keepalived", testbed -> turn(Keepalived.SUBJECT, new Keepalived(testbed), own));
         }
         if (systems.contains("pacemaker") && withProcess) {
             Testbed.withPeer("pacemaker", testbed -> turn(PACEMAKER, new Pacemaker(testbed), wanted));
         }
     }
 
-    private void fci(String subject, Testbed testbed, List<String> wanted) {
-        try (var cluster = new FciCluster(testbed)) {
-            var contestant = FciContestant.create(cluster);
-            if (wanted.contains("start")) {
-                results.add("`three-nodes up`, ms", subject, testbed.startup().toNanos() / 1e6);
-                contestant.settle();
-                IntStream.range(0, 3).forEach(
-                        _ -> results.add("`fci status` right after the start, ms", subject, cluster.statusMillis()));
-                Machine.pass(AFTER_A_START);
-                IntStream.range(0, 5).forEach(_ -> results.add("`fci status`, ms", subject, cluster.statusMillis()));
-            }
-            turn(subject, contestant, wanted);
+    private void fci(String subject, FciCluster cluster, List<String> wanted) {
+        var contestant = FciContestant.create(cluster);
+        if (wanted.contains("start")) {
+            results.add("`three-nodes up`, ms", subject, cluster.testbed.startup().toNanos() / 1e6);
+            contestant.settle();
+            IntStream.range(0, 3).forEach(
+                    _ -> results.add("`fci status` right after the start, ms", subject, cluster.statusMillis()));
+            Machine.pass(AFTER_A_START);
+            IntStream.range(0, 5).forEach(_ -> results.add("`fci status`, ms", subject, cluster.statusMillis()));
         }
-    }
-
-    private void moveAddress(String subject, Testbed testbed) {
-        try (var cluster = new FciCluster(testbed)) {
-            turn(subject, FciContestant.createAddressOnly(cluster), List.of("move"));
-        }
+        turn(subject, contestant, wanted);
     }
 
     private void turn(String subject, Contestant contestant, List<String> wanted) {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fci.acceptance.Stall;
 import io.fci.acceptance.Tool;
-import io.fci.acceptance.bench.Results.Cell;
 import io.fci.acceptance.workloads.LargeDatabase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -37,6 +35,7 @@ final class PostgresBench implements Runnable {
 
     private final Results results = new Results();
     private final List<String> systems;
+    private final List<Build> builds;
     private final List<String> loads;
     private final List<String> parts;
     private final int runs;
@@ -45,6 +44,8 @@ final class PostgresBench implements Runnable {
 
     PostgresBench(Options options) {
         systems = options.someOf("--only", "fci", "patroni");
+        builds = Build.all(options).stream().filter(build -> build.release().isPresent() || systems.contains("fci"))
+                .toList();
         loads = options.someOf("--load", "idle", "pgbench", BUSY);
         busyRuns = options.number("--runs", 5);
         parts = options.someOf("--measure", "faults", "commits");
@@ -60,7 +61,9 @@ final class PostgresBench implements Runnable {
             compare(LargeDatabase.SETTINGS, Testbed::withLargePatroni, this::measureBusy);
         }
         System.out.println(results.table(List.of(new Results.Ratio(FCI, PATRONI))));
-        System.out.println(targets().table());
+        var targets = new Targets(results);
+        targets.againstRelease(_ -> true, measure -> measure.endsWith(COMMITS));
+        System.out.println(targets.table());
         System.out.println(
                 "A time is the longest gap between the acknowledged rows of a client that inserts one every 5 ms"
                         + " through the"
@@ -74,13 +77,8 @@ final class PostgresBench implements Runnable {
 
     private void compare(String settings, Consumer<Consumer<Testbed>> withPatroni,
             BiConsumer<String, DatabaseCluster> measure) {
-        if (systems.contains("fci")) {
-            Testbed.withFci(3, "lan", testbed -> {
-                try (var cluster = new FciCluster(testbed)) {
-                    measure.accept(FCI, DatabaseCluster.of(cluster, settings));
-                }
-            });
-        }
+        builds.forEach(build -> FciCluster.with(build, "lan",
+                cluster -> measure.accept(build.subject(FCI), DatabaseCluster.of(cluster, settings))));
         if (systems.contains("patroni")) {
             withPatroni.accept(testbed -> measure.accept(PATRONI, DatabaseCluster.ofPatroni(testbed)));
         }
@@ -88,21 +86,6 @@ final class PostgresBench implements Runnable {
 
     private List<String> smallLoads() {
         return loads.stream().filter(load -> !load.equals(BUSY)).toList();
-    }
-
-    private Targets targets() {
-        var targets = new Targets(results);
-        targets.ratioAtMost("busy: " + HOST_LOST + ", against Patroni", new Cell("busy: " + HOST_LOST, FCI),
-                new Cell("busy: " + HOST_LOST, PATRONI), 0.1);
-        for (var load : smallLoads()) {
-            Map.of(HOST_LOST, 0.1, SWITCHOVER, 0.25, STANDBY_LOST, 1.0).forEach((measure, ratio) -> targets.ratioAtMost(
-                    load + ": " + measure + ", against Patroni", new Cell(load + ": " + measure, FCI),
-                    new Cell(load + ": " + measure, PATRONI), ratio));
-            targets.atMost(load + ": " + SWITCHOVER, new Cell(load + ": " + SWITCHOVER, FCI), 500);
-        }
-        targets.ratioAtLeast(COMMITS + ", against Patroni", new Cell(COMMITS, FCI), new Cell(COMMITS, PATRONI), 0.95);
-        targets.atMost("idle: " + HOST_LOST, new Cell("idle: " + HOST_LOST, FCI), 1_000);
-        return targets;
     }
 
     private static String[] pgbench(String... options) {

@@ -57,6 +57,10 @@ final class Results {
                 .ifPresent(file -> Machine.append(Path.of(file), String.join("\t", fields) + "\n"));
     }
 
+    List<Cell> cells() {
+        return List.copyOf(cells.keySet());
+    }
+
     List<String> subjects() {
         return cells.keySet().stream().map(Cell::subject).distinct().toList();
     }

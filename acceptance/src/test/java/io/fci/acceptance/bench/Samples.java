@@ -22,6 +22,10 @@ final class Samples {
         return (sorted[(count() - 1) / 2] + sorted[count() / 2]) / 2;
     }
 
+    double min() {
+        return sorted[0];
+    }
+
     double max() {
         return sorted[count() - 1];
     }

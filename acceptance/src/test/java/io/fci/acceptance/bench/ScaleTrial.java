@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -16,13 +15,14 @@ import java.util.stream.Stream;
 /// @param writing for how long one client writes
 /// @param failovers how many hosts crash, one after another
 record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers) {
-    static final String EMPTY_CPU = "empty node: % of a processor";
-    static final String STATUS = "`fci status`, ms";
-    static final String LAST_GROUP = "host lost, the last of its groups: outage by FCI's record, ms";
-    static final String LAST_ANSWER = "host lost, the last of its groups: outage for its client, ms";
-    static final String URGENT_GROUP = "host lost, the group with the highest priority";
-    static final String FLOOR = "host lost: floor, ms";
-    static final String RESTART = "start of that node until it answers, ms";
+    private static final String EMPTY_CPU = "empty node: % of a processor";
+    private static final String STATUS = "`fci status`, ms";
+    private static final String LAST_GROUP = "host lost, the last of its groups: outage by FCI's record, ms";
+    private static final String LAST_ANSWER = "host lost, the last of its groups: outage for its client, ms";
+    private static final String URGENT_GROUP = "host lost, the group with the highest priority";
+    private static final String LOST_GROUPS = "host lost: groups on it";
+    private static final String FLOOR = "host lost: floor, ms";
+    private static final String RESTART = "start of that node until it answers, ms";
 
     private static final int CREATORS = 32;
     private static final int MOVERS = 16;
@@ -34,11 +34,11 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers
     private static final int PROCESSES_PER_GROUP = 3;
 
     /// @param online how many of the groups
-    /// @param release the `dist` directory of an earlier release
-    record Size(String name, int nodes, int groups, int online, Optional<String> release) {
-        Size(String name, int nodes, int groups, int online) {
-            this(name, nodes, groups, online, Optional.empty());
-        }
+    record Size(String name, int nodes, int groups, int online) {}
+
+    /// The other measures describe the trial and the machine.
+    static boolean measuresFci(String measure) {
+        return !measure.equals(LOST_GROUPS) && !measure.equals(FLOOR);
     }
 
     String method() {
@@ -50,11 +50,10 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers
                         + " with posix_spawn on all CPUs after the cluster has stopped.");
     }
 
-    void run(Size size, Results results) {
+    void run(Build build, Size wanted, Results results) {
+        var size = new Size(build.subject(wanted.name), wanted.nodes, wanted.groups, wanted.online);
         var lostGroups = new ArrayList<Integer>();
-        var options = new ArrayList<>(List.of("--profile", "lan"));
-        size.release.ifPresent(dist -> options.addAll(List.of("--dist", dist)));
-        Testbed.withFci(size.nodes, options, testbed -> {
+        Testbed.withFci(build, size.nodes, "lan", testbed -> {
             try (var cluster = new FciCluster(testbed)) {
                 if (cases.contains("idle")) {
                     results.add(EMPTY_CPU, size.name, idle.cpuPercent(testbed));
@@ -140,7 +139,7 @@ record ScaleTrial(List<String> cases, Idle idle, Duration writing, int failovers
         survivors.remove(owner);
         var profile = cluster.client.nodes().get(owner).getStatus().getProfile();
         System.err.println(size.name + ": " + owner + " is to crash, " + cluster.leader() + " leads");
-        results.add("host lost: groups on it", size.name, lost.size());
+        results.add(LOST_GROUPS, size.name, lost.size());
         var sweep = new GroupSweep(
                 IntStream.range(0, size.online).filter(i -> lost.contains(Workload.name(i))).boxed().toList(), owner);
         Outage.of(cluster.testbed, cluster.testbed::crash).requireOneOwner().addTo(results, URGENT_GROUP, size.name);

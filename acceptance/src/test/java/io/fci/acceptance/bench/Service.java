@@ -13,6 +13,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /// The address and the small server that every contestant keeps available.
@@ -37,7 +38,18 @@ final class Service {
 
     static void install() {
         Machine.run("install", PROGRAMS + "bench-service.pl", PROGRAMS + "bench-agent", SHARED.toString());
-        Machine.write(SHARED.resolve("service-address"), ADDRESS);
+        setAddresses(List.of(ADDRESS));
+    }
+
+    /// For the next lab of a peer. Only keepalived takes several.
+    static void setAddresses(List<String> addresses) {
+        Machine.write(SHARED.resolve("service-address"), String.join("\n", addresses));
+    }
+
+    /// Copies one of the [#PROGRAMS] to where every node sees it, and returns its path there.
+    static String share(String program) {
+        Machine.run("install", PROGRAMS + program, SHARED.toString());
+        return SHARED.resolve(program).toString();
     }
 
     /// Under the same name, a server that keeps its connections.

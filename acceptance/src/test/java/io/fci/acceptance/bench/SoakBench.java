@@ -32,29 +32,41 @@ final class SoakBench implements Runnable {
     }
 
     private final Duration length;
+    private final Build build;
     private final String profile;
+    /// Other work is meant to slow the run down, so too few rounds to judge growth are no failure.
+    private final boolean busyMachine;
     private final List<Gauge> gauges = new ArrayList<>();
     /// RSS hides a leak that fits into the heap. These force a collection, so they are read only twice.
     private final List<Gauge> heaps = new ArrayList<>();
     private int rounds;
+    private long elections;
 
     SoakBench(Options options) {
         length = Duration.ofMinutes(options.number("--minutes", 60));
-        profile = options.oneOf("--profile", "vm", "lan", "fast", "relaxed");
+        build = Build.release(options).orElse(Build.CURRENT);
+        profile = build.nearestProfile(options.oneOf("--profile", "vm", "lan", "fast", "relaxed"));
+        busyMachine = options.oneOf("--machine", "idle", "busy").equals("busy");
     }
 
     @Override
     public void run() {
         Service.install();
-        Testbed.withFci(3, profile, this::soak);
+        try {
+            Testbed.withFci(build, 3, profile, this::soak);
+        } finally {
+            System.out.printf("Elections (Raft term changes) in %d rounds of %s: %d%n", rounds,
+                    build.release().map(Path::toString).orElse("this build"), elections);
+        }
         printTable();
         var growing = trends().entrySet().stream().filter(each -> each.getValue().verdict() == Trend.Verdict.GROWS)
                 .map(each -> each.getKey().name).toList();
         if (!growing.isEmpty()) {
             throw new AssertionError("growth after warm-up: " + String.join("; ", growing));
         }
-        if (rounds < MIN_ROUNDS && length.compareTo(ROUND.multipliedBy(MIN_ROUNDS)) >= 0) {
-            throw new AssertionError("too slow to judge growth: " + rounds + " of " + MIN_ROUNDS + " rounds");
+        if (!busyMachine && rounds < MIN_ROUNDS && length.compareTo(ROUND.multipliedBy(MIN_ROUNDS)) >= 0) {
+            throw new AssertionError("too slow to judge growth: " + rounds + " of " + MIN_ROUNDS
+                    + " rounds; if other work was meant to run beside the soak, use --machine busy");
         }
         System.out.println(rounds >= MIN_ROUNDS
                 ? "No growth beyond the allowances after warm-up."
@@ -64,8 +76,9 @@ final class SoakBench implements Runnable {
 
     private void soak(Testbed testbed) {
         testbed.nodes().forEach(this::addGauges);
-        System.err.println("round\t" + gauges.stream().map(Gauge::name).collect(Collectors.joining("\t")));
+        System.err.println("round\telections\t" + gauges.stream().map(Gauge::name).collect(Collectors.joining("\t")));
         try (var cluster = new FciCluster(testbed); var load = new SoakLoad(cluster)) {
+            long firstTerm = cluster.term(Service.GROUP);
             long begun = System.nanoTime();
             while (since(begun).compareTo(length) < 0) {
                 load.round();
@@ -74,8 +87,10 @@ final class SoakBench implements Runnable {
                 }
                 gauges.forEach(Gauge::sample);
                 rounds++;
-                System.err.println(rounds + gauges.stream().map(gauge -> "\t" + gauge.samples.getLast())
-                        .collect(Collectors.joining()));
+                elections = cluster.term(Service.GROUP) - firstTerm;
+                System.err.println(
+                        rounds + "\t" + elections + gauges.stream().map(gauge -> "\t" + gauge.samples.getLast())
+                                .collect(Collectors.joining()));
                 Machine.pass(ROUND.multipliedBy(rounds).minus(since(begun)));
             }
             heaps.forEach(Gauge::sample);
@@ -143,7 +158,8 @@ final class SoakBench implements Runnable {
     /// Retries, because `du` fails if a file disappears while it runs.
     private static long diskUse(String... arguments) {
         var command = Stream.concat(Stream.of("du", "-skc"), Stream.of(arguments)).toList();
-        var ran = eventually("du succeeds", ROUND, () -> Machine.attempt(command), each -> each.code() == 0);
+        var ran = eventually("du succeeds", FciCluster.PATIENCE, () -> Machine.attempt(command),
+                each -> each.code() == 0);
         return Long.parseLong(ran.out().lines().toList().getLast().split("\t", 2)[0]);
     }
 

@@ -1,10 +1,33 @@
 package io.fci.acceptance.bench;
 
 import io.fci.acceptance.bench.Results.Cell;
-import java.util.function.DoublePredicate;
+import java.util.Locale;
+import java.util.function.Predicate;
 
-/// A Markdown table that compares medians with the performance targets. A figure that was not measured has no row.
+/// A Markdown table that compares figures with their targets. A figure that was not measured has no row.
 final class Targets {
+    /// How much worse than the earlier release a figure may be.
+    private static final double TOLERANCE = 0.1;
+
+    /// The bound of a ratio.
+    record Limit(boolean upper, double ratio) {
+        static Limit atMost(double ratio) {
+            return new Limit(true, ratio);
+        }
+
+        static Limit atLeast(double ratio) {
+            return new Limit(false, ratio);
+        }
+
+        boolean admits(double value) {
+            return upper ? value <= ratio : value >= ratio;
+        }
+
+        String text() {
+            return String.format(Locale.ROOT, "at %s %.2f", upper ? "most" : "least", ratio);
+        }
+    }
+
     private final Results results;
     private final StringBuilder rows = new StringBuilder();
 
@@ -12,44 +35,54 @@ final class Targets {
         this.results = results;
     }
 
-    void ratioAtMost(String name, Cell measured, Cell reference, double limit) {
-        ratio(name, measured, reference, "at most " + Samples.figure(limit), ratio -> ratio <= limit);
+    /// Compares two medians.
+    void ratio(String name, Cell measured, Cell reference, Limit limit) {
+        results.samples(measured).ifPresent(samples -> results.samples(reference).ifPresentOrElse(
+                other -> row(name, measured, results.text(reference), quotient(samples.median(), other.median()),
+                        limit, results.isFlawed(reference)),
+                () -> add(name, measured, "-", "-", limit, "no reference in this run")));
     }
 
-    void ratioAtLeast(String name, Cell measured, Cell reference, double limit) {
-        ratio(name, measured, reference, "at least " + Samples.figure(limit), ratio -> ratio >= limit);
+    /// Compares the worst sample with a fixed value.
+    void worst(String name, Cell measured, double reference, Limit limit) {
+        results.samples(measured).ifPresent(samples -> row(name, measured, Samples.figure(reference),
+                (limit.upper ? samples.max() : samples.min()) / reference, limit, false));
     }
 
-    void atMost(String name, Cell measured, double limit) {
-        results.samples(measured).map(Samples::median).ifPresent(median -> row(name, results.text(measured),
-                Samples.figure(limit), Samples.figure(median / limit), "at most 1.00",
-                verdict(median <= limit, results.isFlawed(measured))));
+    /// Compares each of the given measures with the earlier release's, wherever that was measured too.
+    void againstRelease(Predicate<String> lessIsBetter, Predicate<String> moreIsBetter) {
+        for (var cell : results.cells()) {
+            var reference = new Cell(cell.measure(), Build.releaseSubject(cell.subject()));
+            boolean more = moreIsBetter.test(cell.measure());
+            if (results.samples(reference).isPresent() && (more || lessIsBetter.test(cell.measure()))) {
+                ratio(cell.measure() + ", against the earlier release", cell, reference,
+                        more ? Limit.atLeast(1 - TOLERANCE) : Limit.atMost(1 + TOLERANCE));
+            }
+        }
     }
 
     String table() {
         return rows.isEmpty() ? "" : """
-                | min / **median** / max (samples) | FCI | reference | ratio of medians | target | result |
+                | min / **median** / max (samples) | measured | reference | ratio | target | result |
                 |---|---|---|---|---|---|
                 """ + rows;
     }
 
-    private void ratio(String name, Cell measured, Cell reference, String target, DoublePredicate met) {
-        results.samples(measured).ifPresent(samples -> {
-            var ratio = results.samples(reference).map(other -> samples.median() / other.median());
-            boolean flawed = results.isFlawed(measured) || results.isFlawed(reference);
-            row(name, results.text(measured), results.text(reference), ratio.map(Samples::figure).orElse("-"), target,
-                    ratio.map(value -> verdict(met.test(value), flawed)).orElse("no reference in this run"));
-        });
+    /// Counts such as lost rows are normally zero on both sides.
+    private static double quotient(double measured, double reference) {
+        return measured == 0 && reference == 0 ? 1 : measured / reference;
     }
 
-    private static String verdict(boolean met, boolean flawed) {
-        return (met ? "met" : "**missed**") + (flawed ? ", with flawed samples" : "");
+    private void row(String name, Cell measured, String reference, double ratio, Limit limit, boolean flawedReference) {
+        var result = (limit.admits(ratio) ? "met" : "**missed**")
+                + (flawedReference || results.isFlawed(measured) ? ", with flawed samples" : "");
+        add(name, measured, reference, String.format(Locale.ROOT, "%.3f", ratio), limit, result);
     }
 
-    private void row(String name, String measured, String reference, String ratio, String target, String result) {
-        rows.append("| ").append(String.join(" | ", name, measured, reference, ratio, target, result)).append(" |\n");
-        if (!ratio.equals("-")) {
-            Results.record("target", name, ratio, target, result);
-        }
+    private void add(String name, Cell measured, String reference, String ratio, Limit limit, String result) {
+        var row = String.join(" | ", measured.subject() + ": " + name, results.text(measured), reference, ratio,
+                limit.text(), result);
+        rows.append("| ").append(row).append(" |\n");
+        Results.record("target", measured.measure(), measured.subject(), row);
     }
 }

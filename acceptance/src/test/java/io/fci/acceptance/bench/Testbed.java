@@ -2,6 +2,7 @@ package io.fci.acceptance.bench;
 
 import io.fci.acceptance.Plan;
 import io.fci.acceptance.Shell;
+import io.fci.acceptance.Tool;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,43 +29,57 @@ record Testbed(Plan plan, Duration startup) {
         withFci(nodes, List.of("--profile", profile), work);
     }
 
+    static void withFci(Build build, int nodes, String profile, Consumer<Testbed> work) {
+        var dist = build.release().stream().flatMap(path -> Stream.of("--dist", path.toString()));
+        withFci(nodes, Stream.concat(Stream.of("--profile", profile), dist).toList(), build.logDirectory(), work);
+    }
+
     /// @param options of `three-nodes up`
     static void withFci(int nodes, List<String> options, Consumer<Testbed> work) {
+        withFci(nodes, options, Build.CURRENT.logDirectory(), work);
+    }
+
+    private static void withFci(int nodes, List<String> options, Path logs, Consumer<Testbed> work) {
         var up = Stream.of(THREE_NODES, "up", "--nodes", "" + nodes, "--net", CIDR, "--zone", ZONE);
-        with(nodes, work, Stream.concat(up, options.stream()).toArray(String[]::new));
+        with(nodes, logs, work, Stream.concat(up, options.stream()).toArray(String[]::new));
     }
 
     static void withPeer(String peer, Consumer<Testbed> work) {
-        with(3, work, SCRIPT, "up", peer, CIDR, "tuned");
+        with(3, Build.CURRENT.logDirectory(), work, SCRIPT, "up", peer, CIDR, "tuned");
     }
 
     /// Tuned, and with the settings of the large database.
     static void withLargePatroni(Consumer<Testbed> work) {
-        with(3, work, SCRIPT, "up", "patroni", CIDR, "large");
+        with(3, Build.CURRENT.logDirectory(), work, SCRIPT, "up", "patroni", CIDR, "large");
     }
 
     /// With the peer's own timeouts, and a file system for each node's data.
     static void withPeerAtDefaults(String peer, Consumer<Testbed> work) {
-        with(3, work, SCRIPT, "up", peer, CIDR, "default");
+        with(3, Build.CURRENT.logDirectory(), work, SCRIPT, "up", peer, CIDR, "default");
     }
 
     /// A failure ends the benchmark, and `scripts/bench/isolated` then removes the lab.
-    private static void with(int nodes, Consumer<Testbed> work, String... up) {
+    private static void with(int nodes, Path logs, Consumer<Testbed> work, String... up) {
         var plan = Plan.of(IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList(), NET + ".0", ZONE, false);
         var testbed = new Testbed(plan, Machine.run(up).took());
-        Machine.run(SCRIPT, "attach", plan.host(101) + "/16");
+        Machine.run(SCRIPT, "attach", testbed.ownAddress() + "/16");
         try {
             work.accept(testbed);
         } finally {
-            testbed.keepLogs();
+            testbed.keepLogs(logs);
         }
         // The kernel removes the links of a namespace some time after its end, and the next lab needs this name.
         Machine.run("ip", "link", "del", LINK);
         Machine.run(THREE_NODES, "down");
     }
 
-    private void keepLogs() {
-        nodes().forEach(node -> Machine.run("install", "-Dm644", home(node) + "/log", "target/bench/" + node + ".log"));
+    private void keepLogs(Path logs) {
+        nodes().forEach(node -> Machine.run("install", "-Dm644", home(node) + "/log", logs + "/" + node + ".log"));
+    }
+
+    /// The address of this process on the switch.
+    String ownAddress() {
+        return plan.host(101);
     }
 
     List<String> nodes() {
@@ -87,6 +102,19 @@ record Testbed(Plan plan, Duration startup) {
         Machine.run(THREE_NODES, "kill", node);
     }
 
+    /// Looks like a crash to the others, but leaves the node's processes and sockets in place. Removing thousands of
+    /// them would take CPU time from the survivors, which the crash of a real machine does not.
+    void halt(String node) {
+        Machine.run(THREE_NODES, "pause", node);
+    }
+
+    void rebootHalted(String node) {
+        crash(node);
+        // Only the switch port is left to resume.
+        Machine.run(THREE_NODES, "resume", node);
+        boot(node);
+    }
+
     void partition(String node, boolean partitioned) {
         Machine.run(THREE_NODES, partitioned ? "partition" : "heal", node);
     }
@@ -101,6 +129,19 @@ record Testbed(Plan plan, Duration startup) {
     }
 
     Shell.Ran on(String node, String... command) {
-        return Machine.attempt(Stream.concat(Stream.of(THREE_NODES, "exec", node), Stream.of(command)).toList());
+        return Machine.attempt(exec(node, command));
+    }
+
+    Tool startOn(String node, String... command) {
+        return Tool.start(exec(node, command));
+    }
+
+    private static List<String> exec(String node, String... command) {
+        return Stream.concat(Stream.of(THREE_NODES, "exec", node), Stream.of(command)).toList();
+    }
+
+    /// @param machine a node, or `client`
+    static List<String> inNetworkOf(String machine, String... command) {
+        return Stream.concat(Stream.of("nsenter", "--net=/run/netns/fci-" + machine), Stream.of(command)).toList();
     }
 }
