@@ -1,5 +1,6 @@
 package io.fci.copy;
 
+import io.fci.copy.driver.ChildProcesses;
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
@@ -61,7 +62,7 @@ final class CopyRunner {
 
     /// Nothing may be left of a copy that says that it has stopped.
     private int stopped(String reason) throws InterruptedException {
-        for (var child : ProcessHandle.current().children().toList()) {
+        for (var child : ChildProcesses.of(ProcessHandle.current())) {
             ServerProcess.kill(child);
         }
         seen.enter(CopyReport.Phase.STOPPED);

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /// The server of a copy. It prints to the copy's output.
 public final class ServerProcess {
@@ -61,7 +60,7 @@ public final class ServerProcess {
         if (!process.isAlive()) {
             return;
         }
-        var all = Stream.concat(Stream.of(process), process.descendants()).toList();
+        var all = ChildProcesses.withDescendants(process);
         all.forEach(ProcessHandle::destroyForcibly);
         while (all.stream().anyMatch(each -> each.isAlive() && each.info().command().isPresent())) {
             Thread.sleep(POLL_MILLIS);

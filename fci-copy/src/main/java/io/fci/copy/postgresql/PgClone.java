@@ -1,5 +1,6 @@
 package io.fci.copy.postgresql;
 
+import io.fci.copy.driver.ChildProcesses;
 import io.fci.copy.driver.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,7 +85,7 @@ record PgClone(PgDriver driver, PgPrimaryAccess access, PgSource source, PgRepla
 
     /// In whole percent, because each change is written to the cluster's log. A child of the tool writes the WAL.
     String progress() {
-        return ProcessHandle.current().children()
+        return ChildProcesses.of(ProcessHandle.current()).stream()
                 .filter(child -> child.info().command().orElse("").endsWith("/pg_basebackup"))
                 .flatMapToLong(PgClone::written)
                 .mapToObj(bytes -> Math.min(99, 100 * bytes / Math.max(1, source.bytes())) + "% of "

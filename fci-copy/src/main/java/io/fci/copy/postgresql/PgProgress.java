@@ -1,5 +1,6 @@
 package io.fci.copy.postgresql;
 
+import io.fci.copy.driver.ChildProcesses;
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.DurableFile;
 import java.io.IOException;
@@ -33,7 +34,8 @@ final class PgProgress {
             movedAt = now;
         }
         if (now - lookedAt >= LOOK_MILLIS) {
-            var next = driver.server().process.handle().children().flatMap(child -> sample(child).stream()).findFirst();
+            var next = ChildProcesses.of(driver.server().process.handle()).stream()
+                    .flatMap(child -> sample(child).stream()).findFirst();
             boolean same = next.isPresent() && last.filter(old -> old.segment().equals(next.get().segment())
                     && old.reads().equals(next.get().reads())
                     && next.get().cpuMillis() - old.cpuMillis() < BUSY_CPU_MILLIS).isPresent();

@@ -1,5 +1,6 @@
 package io.fci.copy.postgresql;
 
+import io.fci.copy.driver.ChildProcesses;
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.DurableFile;
 import io.fci.copy.driver.ServerProcess;
@@ -190,7 +191,7 @@ final class PgServer {
 
     /// The server's own processes with this word in their titles.
     List<ProcessHandle> processes(String kind) {
-        return process.handle().children().filter(child -> {
+        return ChildProcesses.of(process.handle()).stream().filter(child -> {
             try {
                 return DurableFile.read(Path.of("/proc/" + child.pid() + "/cmdline"))
                         .matches("(?s)postgres: (.*?: )?" + kind + "\\b.*");
