@@ -172,6 +172,7 @@ class FciTest {
                   stop        process           n1        0.62s
                   assign      epoch 47          n2        0.01s
                   start       process           n2        0.21s
+                  wait        outside steps     -         0.79s
                 orders is on n2. Outage 1.63s.  operation 12
                 """);
         assertThat(asked(MoveGroupRequest.class).getExpectedOwner()).isEqualTo("n1");

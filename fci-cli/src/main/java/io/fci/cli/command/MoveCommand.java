@@ -6,6 +6,7 @@ import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
 import io.fci.cli.output.Output.Format;
 import io.fci.cli.output.ShortNames;
+import io.fci.cli.output.StepLines;
 import io.fci.cli.output.Terminal;
 import io.fci.v1.Operation;
 import java.util.concurrent.Callable;
@@ -57,7 +58,7 @@ public final class MoveCommand implements Callable<Integer> {
                 terminal.line((options.dryRun() ? "would move " : "move ") + ShortNames.of(group) + "  "
                         + route(begun));
             }
-            var ended = options.follow(client, handle, terminal);
+            var ended = options.follow(client, handle, terminal, StepLines.timeline(terminal));
             OperationResult.show(ended, terminal, options.format(), () -> sentence(ended));
         }
         return ExitCode.OK.number();

@@ -1,18 +1,16 @@
 package io.fci.cli.option;
 
-import io.fci.cli.output.DurationText;
 import io.fci.cli.output.Output;
 import io.fci.cli.output.Output.Format;
 import io.fci.cli.output.ShortNames;
 import io.fci.cli.output.SlowStops;
+import io.fci.cli.output.StepLines;
 import io.fci.cli.output.Terminal;
 import io.fci.client.FciClient;
 import io.fci.client.OperationHandle;
 import io.fci.client.WaitTimedOutException;
 import io.fci.v1.Operation;
-import io.fci.v1.Step;
 import java.time.Duration;
-import java.util.Locale;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -29,8 +27,6 @@ public final class OperationOptions {
 
     @Mixin
     private RequestOptions request;
-
-    private int shown;
 
     public FciClient open() {
         return connection.openForOperations();
@@ -60,11 +56,15 @@ public final class OperationOptions {
     ///
     /// @return the operation as it was last seen
     public Operation follow(FciClient client, OperationHandle handle, Terminal terminal) {
+        return follow(client, handle, terminal, StepLines.plain(terminal));
+    }
+
+    public Operation follow(FciClient client, OperationHandle handle, Terminal terminal, StepLines steps) {
         if (!waits()) {
             return handle.operation();
         }
         try {
-            return await(client, handle, terminal);
+            return await(client, handle, terminal, steps);
         } catch (WaitTimedOutException e) {
             throw connection.hasLostQuorum()
                     ? new WaitTimedOutException("no quorum: the result of operation "
@@ -74,33 +74,19 @@ public final class OperationOptions {
         }
     }
 
-    private Operation await(FciClient client, OperationHandle handle, Terminal terminal) {
-        showSteps(handle.operation(), terminal);
+    private Operation await(FciClient client, OperationHandle handle, Terminal terminal, StepLines steps) {
+        showSteps(handle.operation(), terminal, steps);
         if (format() != Format.TABLE || handle.ended()) {
             return handle.await(connection.operationTimeout());
         }
         try (var _ = SlowStops.of(client, terminal, handle.operation())) {
-            return handle.await(connection.operationTimeout(), operation -> showSteps(operation, terminal));
+            return handle.await(connection.operationTimeout(), operation -> showSteps(operation, terminal, steps));
         }
     }
 
-    private void showSteps(Operation operation, Terminal terminal) {
-        if (format() != Format.TABLE) {
-            return;
+    private void showSteps(Operation operation, Terminal terminal, StepLines steps) {
+        if (format() == Format.TABLE) {
+            steps.next(operation).forEach(terminal::line);
         }
-        for (var step : operation.getStepsList().subList(Math.min(shown, operation.getStepsCount()),
-                operation.getStepsCount())) {
-            terminal.line(line(step, terminal));
-        }
-        shown = operation.getStepsCount();
-    }
-
-    static String line(Step step, Terminal terminal) {
-        var failed = step.getState() == Step.State.STATE_FAILED;
-        var action = step.getAction().name().substring("ACTION_".length()).toLowerCase(Locale.ROOT).replace('_', ' ');
-        var node = step.getNode().isEmpty() ? "-" : ShortNames.of(step.getNode());
-        var line = "  %s%-10s  %-16s  %-8s  %s".formatted(terminal.mark(!failed), action, step.getTarget(), node,
-                DurationText.exact(step.getElapsed()));
-        return failed ? line + "  " + step.getFailure().getMessage() : line;
     }
 }

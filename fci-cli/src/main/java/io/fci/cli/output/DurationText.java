@@ -48,7 +48,11 @@ public final class DurationText {
 
     /// Hundredths of a second: what a person can still compare.
     public static String exact(com.google.protobuf.Duration duration) {
-        return String.format(Locale.ROOT, "%.2fs", duration.getSeconds() + duration.getNanos() / 1e9);
+        return hundredths(duration.getSeconds() * 100 + Math.floorDiv(duration.getNanos() + 5_000_000, 10_000_000));
+    }
+
+    static String hundredths(long count) {
+        return BigDecimal.valueOf(count, 2).toPlainString() + "s";
     }
 
     /// "250 ms": of what is well below a second.
