@@ -34,7 +34,8 @@ final class SoakBench implements Runnable {
     private final Duration length;
     private final Build build;
     private final String profile;
-    /// Other work is meant to slow the run down, so too few rounds to judge growth are no failure.
+    /// Other work is meant to slow the run down, so too few rounds to judge growth are no failure. Live heaps are not
+    /// read either: without a free CPU, the forced collection could itself cost a lease or cause an election.
     private final boolean busyMachine;
     private final List<Gauge> gauges = new ArrayList<>();
     /// RSS hides a leak that fits into the heap. These force a collection, so they are read only twice.
@@ -82,8 +83,8 @@ final class SoakBench implements Runnable {
             long begun = System.nanoTime();
             while (since(begun).compareTo(length) < 0) {
                 load.round();
-                if (heaps.getFirst().samples.isEmpty() && since(begun).compareTo(length.dividedBy(2)) >= 0) {
-                    heaps.forEach(Gauge::sample);
+                if (since(begun).compareTo(length.dividedBy(2)) >= 0) {
+                    heaps.stream().filter(heap -> heap.samples.isEmpty()).forEach(Gauge::sample);
                 }
                 gauges.forEach(Gauge::sample);
                 rounds++;
@@ -122,7 +123,7 @@ final class SoakBench implements Runnable {
                     () -> status(name, pid, "VmRSS"));
             add(name + ": threads", 4, () -> status(name, pid, "Threads"));
             add(name + ": descriptors", 4, () -> descriptors(pid));
-            if (!program.equals("launcher")) {
+            if (!busyMachine && !program.equals("launcher")) {
                 // The daemon caches the open log segment, which takes up to about twice its 8 MiB on the heap.
                 heaps.add(new Gauge(name + ": live heap, KiB", program.equals("daemon") ? 16 * KIB_PER_MIB : 256,
                         () -> liveHeap(pid), new ArrayList<>()));
