@@ -140,7 +140,7 @@ public final class ProcessEvents implements AutoCloseable {
         return pageBytes + (position & (ringBytes - 1));
     }
 
-    /// The kernel silently ends the event of a CPU that goes offline, also during a suspend. Its time then stands still.
+    /// The kernel silently ends the event of a CPU that goes offline, as in a suspend. Its time then stands still.
     private boolean isEnabled(Ring ring) throws SystemCallException {
         long before = enabledNanos(ring);
         return enabledNanos(ring) > before;
