@@ -129,6 +129,7 @@ final class NodeFacts {
         var concerns = warnings.stream().map(NodeWarning::text).toList();
         // Sorted, because a different order must not cause another entry.
         var sorted = warnings.stream().filter(_ -> Feature.TYPED_WARNINGS.isIn(state))
+                .map(warning -> warning.atLevelOf(state))
                 .sorted(Comparator.comparing(NodeWarning::kind).thenComparing(NodeWarning::text)).distinct().toList();
         var typed = Optional.of(present.withWarnings(sorted)).filter(_ -> Feature.TYPED_NODE_STATUS.isIn(state));
         boolean recorded = Set.copyOf(concerns).equals(Set.copyOf(node.concerns()))

@@ -21,6 +21,7 @@ import io.fci.core.state.Message;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeKeys;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.NodeWarning;
 import io.fci.core.state.NotificationTarget;
 import io.fci.core.state.ProbeFinding;
 import io.fci.core.state.Replication;
@@ -460,6 +461,10 @@ return shutdown ? Optional.of(Feature.TYPED_NODE_STATUS) : Optional.empty();
 
         @Override
         public Optional<Feature> needs() {
+            if (conditions.stream().flatMap(typed -> typed.warnings().stream())
+                    .anyMatch(warning -> warning.kind() == NodeWarning.Kind.CLIENT_CONNECTIONS)) {
+                return Optional.of(Feature.CONNECTION_WARNINGS);
+            }
             if (!withdrawn.isEmpty()) {
                 return Optional.of(Feature.INCIDENTS);
             }

@@ -191,6 +191,8 @@ public enum Feature {
     EVERY_NODE_STORAGE_ADVICE(5),
     /// The event of a joining copy has a new code. The old one keeps its text, so mixed releases show one history.
     JOINS_AS_PROGRESS(5),
+    /// The warning about client connections that would not be reset has a kind of its own.
+    CONNECTION_WARNINGS(5),
     /// A PostgreSQL group may have [PostgresSettings] and verified TLS.
     POSTGRES_SETTINGS(5),
     /// The restart of a replicated resource restarts its copies in turn.

@@ -43,12 +43,21 @@ public record NodeWarning(Kind kind, String text) {
         SUPERVISION,
         /// A resource has exited during maintenance.
         RESOURCE_EXITED,
+        /// Some clients would not be reset after a crash.
+        CLIENT_CONNECTIONS,
         /// The warning is recorded as text only.
         UNCLASSIFIED;
 
         public List<NodeWarning> of(List<String> texts) {
             return texts.stream().map(text -> new NodeWarning(this, text)).toList();
         }
+    }
+
+    /// This warning with a kind that every member can read.
+    public NodeWarning atLevelOf(State state) {
+        return kind == Kind.CLIENT_CONNECTIONS && !Feature.CONNECTION_WARNINGS.isIn(state)
+                ? new NodeWarning(Kind.UNCLASSIFIED, text)
+                : this;
     }
 
     /// The warnings of a node at the state's feature level.
