@@ -19,6 +19,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.fci.guard.crypto.GuardKey;
 import io.fci.guard.crypto.KeyException;
+import io.fci.guard.linux.TcpConnections;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.GroupTerms;
@@ -85,7 +86,8 @@ class ArchitectureTest {
                     "the log carries commands and does not act on them"),
             new Arrow("resource..", "core.. time transport transport.guard guard.protocol proto..",
                     "a resource agent knows its resource and nothing of the cluster"),
-            new Arrow("network..", "core.. config time consensus transport transport.tls transport.guard proto..",
+            new Arrow("network..",
+                    "core.. config time consensus transport transport.tls transport.guard guard.linux proto..",
                     "network observations are exchanged and recorded; they decide nothing"),
             new Arrow("dns..", "core.. config time consensus", "names follow the applied state and nothing else"),
             new Arrow("cluster..", "core.. time consensus transport.guard resource.exec",
@@ -243,6 +245,7 @@ class ArchitectureTest {
                         .and(not(equivalentTo(KeyException.class)))
                         .and(not(equivalentTo(Steering.class))) // Pure arithmetic.
                         .and(not(equivalentTo(LeaseHealth.class)))
+                        .and(not(isOrIsNestedIn(TcpConnections.class))) // Only reads, without privileges.
                         .and(not(isOrIsNestedIn(GuardRoster.class, Standing.class, LeasePlaneStatus.class))) // Plain values.
                         // Messages are values too: only the link can encode and send one.
                         .and(not(isOrIsNestedIn(ToDaemon.class, ToGuard.class, HandsRequest.class, HandsAnswer.class,

@@ -112,6 +112,29 @@ class AddressesIT {
         onlineElsewhere("lossy", owner);
     }
 
+    @Test
+    void thousandsOfClientsOfBothFamiliesLearnOfACrash() {
+        var ipv4 = lab.plan.host(67);
+        var marker = lab.plan.host(68);
+        var ipv6 = "fd77::67";
+        var script = lab.bring("subscribers.py").toString();
+        lab.fci("create", "broker", "--ip", ipv4 + "/24", "--ip", marker + "/24", "--ip", ipv6 + "/64", "--process",
+                Tool.python() + " " + script + " serve " + HELD).orFail();
+        var owner = lab.online("broker").owner();
+        // Waits until the server listens.
+        reader(ipv4).close();
+        try (var clients = Tool.start(
+                lab.inNamespace("client", Tool.python(), script, "listen", "" + HELD, "6000", ipv4, ipv6))) {
+            assertThat(clients.line()).isEqualTo("connected");
+            // A report that has this later connection has all of theirs.
+            try (var _ = reportedReader(marker, owner)) {
+                lab.kill(owner);
+                assertThat(clients.line()).isEqualTo("reset");
+            }
+        }
+        onlineElsewhere("broker", owner);
+    }
+
     /// After a crash, the next owner can reset only a connection that it was told of.
     private Tool reportedReader(String address, String owner) {
         var standbys = lab.plan.others(owner);

@@ -3,9 +3,11 @@ package io.fci.resource;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.HandsRefused.Reason;
 import io.fci.transport.guard.Peer;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +22,7 @@ final class Connections {
     private final InetAddress address;
     private final boolean resets;
     private final Surroundings surroundings;
+    private final AtomicBoolean warned = new AtomicBoolean();
 
     /// @param resets whether they are ended at all
     Connections(Hands hands, GroupClaim claim, String resource, InetAddress address, boolean resets,
@@ -39,20 +42,19 @@ final class Connections {
         surroundings.followClients(address, known, this::notifyClients);
     }
 
-    /// @return false if the guard refused, as it does once the lease has expired
+    /// @return false if the guard will refuse all further peers too, as it does once the epoch is closed
     private boolean notifyClients(List<Peer> reported) {
         var peers = reported.stream().filter(peer -> resets || peer.port() == 0).toList();
         if (!peers.isEmpty()) {
             try {
                 hands.tickle(claim, resource, address, peers);
-                long clients = peers.stream().filter(peer -> peer.port() > 0).count();
-                if (clients > 0) {
-                    LOG.info("Resetting client connections: clients={} address={}", clients, address.getHostAddress());
-                }
             } catch (HandsRefused e) {
-                LOG.warn("Could not reset client connections; they will time out: address={} error={}",
-                        address.getHostAddress(), e.getMessage());
-                return false;
+                if (!warned.getAndSet(true)) {
+                    LOG.warn("Could not reset client connections; they may time out: address={} error={}",
+                            address.getHostAddress(), e.getMessage());
+                }
+                // Other peers may have a route, and each is tried again.
+                return e.reason() == Reason.SYSTEM || e.reason() == Reason.BUSY || e.reason() == Reason.TIMEOUT;
             }
         }
         return true;

@@ -12,11 +12,12 @@ import java.util.function.Predicate;
 /// What other nodes have said that matters to an address, as far as this node has heard.
 @FunctionalInterface
 public interface Surroundings {
-    /// Who was connected to an address while another node had it, and who else may have spoken to it. Answers and forgets: at most
+    /// The first of the clients that an address had on other nodes, and who else may have spoken to it: at most
     /// [io.fci.transport.guard.Hands#MOST_PEERS].
     List<Peer> lastClients(InetAddress address);
 
-    /// Passes on the clients that [#lastClients] did not return, as they become known. Does not block.
+    /// Passes on the clients that [#lastClients] did not return, as they become known, and repeats all of them. Does
+    /// not block.
     ///
     /// @param receiver returns whether it wants more
     default void followClients(InetAddress address, List<Peer> known, Predicate<List<Peer>> receiver) {}

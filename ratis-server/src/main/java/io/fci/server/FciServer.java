@@ -49,8 +49,9 @@ import io.fci.network.arp.Rivals;
 import io.fci.network.arp.SightService;
 import io.fci.network.arp.Sights;
 import io.fci.network.connections.ClientNetworks;
+import io.fci.network.connections.ClientResets;
 import io.fci.network.connections.ClientsService;
-import io.fci.network.connections.Remembered;
+import io.fci.network.connections.ConnectionWarnings;
 import io.fci.network.connections.Telling;
 import io.fci.network.members.DuplicateClaims;
 import io.fci.network.members.MachineRecord;
@@ -201,13 +202,15 @@ public final class FciServer implements AutoCloseable {
     }
 
     /// What this node knows of the other machines on its networks.
-    private record Vicinity(Others others, Neighbours neighbours, DuplicateClaims duplicates) {}
+    private record Vicinity(Others others, Neighbours neighbours, DuplicateClaims duplicates,
+            ConnectionWarnings connections) {}
 
     private Vicinity observeNetwork(Shared shared, GuardNews news) {
         var journal = shared.journal();
         var others = new Others(config.node(), config.peerId().toString(), shared.network());
         var neighbours = new Neighbours(shared.guard(),
-                new MemberMachines(config.node(), journal::state, shared.guard(), others), new Remembered(),
+                new MemberMachines(config.node(), journal::state, shared.guard(), others),
+                keep(new ClientResets(clock, ending::because)),
                 shared.networks(), new ClusterHosts(shared.network().directory(), journal::state),
                 new EarlyProbes(config.node(), journal::state, shared.guard(), clock, Thread::startVirtualThread),
                 new NodeProbePorts(config.addresses()), shared.copies(), shared.units(),
@@ -216,7 +219,7 @@ public final class FciServer implements AutoCloseable {
                 node -> journal.state().node(node).filter(Node::isUp).isPresent(),
                 // While this node holds a lease, a quorum works and soon declares a member lost that holds none.
                 () -> journal.state().node(config.node()).isPresent() && news.holdsLease(), clock);
-        return new Vicinity(others, neighbours, duplicates);
+        return new Vicinity(others, neighbours, duplicates, new ConnectionWarnings());
     }
 
     /// What clients talk to.
@@ -277,6 +280,7 @@ public final class FciServer implements AutoCloseable {
                         Kind.PROBE_PORT.of(network.neighbours().probePorts().warnings()),
                         Kind.SUPERVISION.of(groups.monitor().notable()),
                         Kind.CLIENT_NETWORK.of(shared.networks().concerns()),
+                        Kind.CLIENT_CONNECTIONS.of(network.connections().current()),
                         Kind.HTTP_LISTENER.of(listeners.http().concerns()), Kind.FOLLOWER.of(followers.concerns()),
                         Kind.ADDRESS_CONFLICT.of(groups.rivals().concerns()), Kind.LOG.of(journal.concerns()))
                         .flatMap(List::stream).toList(),
@@ -297,7 +301,7 @@ public final class FciServer implements AutoCloseable {
                         clock)::requested);
         leading.tell(losses::leading);
         if (!config.witness()) {
-            observeHost(shared, life, network.others(), groups.monitor());
+            observeHost(shared, life, network, groups.monitor());
         }
         keep(new Soundness(journal::state));
         var trimmer = keep(HeapTrimmer.start(() -> journal.state().revision(), clock));
@@ -427,7 +431,8 @@ public final class FciServer implements AutoCloseable {
     }
 
     /// What only a node that runs groups observes, and exchanges with the others outside of the log.
-    private void observeHost(Shared shared, NodeLife life, Others others, Monitor monitor) {
+    private void observeHost(Shared shared, NodeLife life, Vicinity network, Monitor monitor) {
+        var others = network.others();
         var clusterId = config.peerId().toString();
         shared.networks().start(life::network, ending::because);
         observers.add(keep(new Inspection(config.node(), shared.journal(), shared.stock(), clock,
@@ -438,7 +443,8 @@ public final class FciServer implements AutoCloseable {
         monitor.beforeRestart(probes::restartObstacle);
         keep(new WatchdogUnitReporter(config.node(), shared.journal(), shared.units()::hasWatchdog,
                 shared.probes()::unitWarnings, ending::because));
-        keep(new Telling(config.node(), clusterId, shared.journal(), shared.network(), clock, ending::because));
+        keep(new Telling(config.node(), clusterId, shared.journal(), shared.network(), clock,
+                network.neighbours().clients(), network.connections(), ending::because));
         observers.add(keep(new Sights(config.node(), shared.journal(), shared.guard(), clock, others,
                 Hardware::ofThisMachine, ending::because))::start);
     }

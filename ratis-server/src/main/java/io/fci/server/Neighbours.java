@@ -8,7 +8,7 @@ import io.fci.network.ClusterHosts;
 import io.fci.network.arp.EarlyProbes;
 import io.fci.network.arp.MemberMachines;
 import io.fci.network.connections.ClientNetworks;
-import io.fci.network.connections.Remembered;
+import io.fci.network.connections.ClientResets;
 import io.fci.resource.CopyControl;
 import io.fci.resource.NodeProbePorts;
 import io.fci.resource.Surroundings;
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// What is known of other machines: by this node's network, which is asked through the guard, and by what the members say.
-record Neighbours(Hands hands, MemberMachines members, Remembered clients,
+record Neighbours(Hands hands, MemberMachines members, ClientResets clients,
         ClientNetworks networks, ClusterHosts hosts, EarlyProbes earlyProbes,
         NodeProbePorts probePorts, CopyControl copies, UnitStates units, GuardProbes probes)
         implements
@@ -81,7 +81,7 @@ record Neighbours(Hands hands, MemberMachines members, Remembered clients,
 
     @Override
     public List<Peer> lastClients(InetAddress address) {
-        return clients.take(address);
+        return clients.first(address);
     }
 
     @Override

@@ -62,10 +62,12 @@ public interface Addresses extends HostAddresses {
     /// Tells everyone on the link that it is here.
     void announce(Target target, InetAddress address) throws IOException;
 
-    /// Ends every TCP connection to it, so that both sides see a reset. Nothing where the kernel cannot do that.
+    /// Ends a bounded number of TCP connections to it, so that both sides see a reset. Nothing where the kernel cannot
+    /// do that.
     void endConnections(InetAddress address) throws IOException;
 
-    /// Sends peers of connections that are over what makes them find that out, and lets those on the link know where the address is.
+    /// Sends peers of connections that are over what makes them find that out, and lets peers without a port know
+    /// where the address is, if they are on the link.
     ///
     /// @param authorizer sends each packet; a refusal ends the series
     void tickle(InetAddress address, List<Peer> peers, Authorizer authorizer) throws IOException, RefusedException;

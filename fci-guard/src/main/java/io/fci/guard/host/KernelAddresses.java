@@ -190,7 +190,10 @@ final class KernelAddresses implements Addresses {
     @Override
     public void tickle(InetAddress address, List<Peer> peers, Authorizer authorizer)
             throws IOException, RefusedException {
-        introduce(address, peers, authorizer);
+        var neighbours = peers.stream().filter(peer -> peer.port() == 0).toList();
+        if (!neighbours.isEmpty()) {
+            introduce(address, neighbours, authorizer);
+        }
         StaleConnections.tickle(address, peers.stream().filter(peer -> peer.port() > 0).toList(), authorizer);
     }
 

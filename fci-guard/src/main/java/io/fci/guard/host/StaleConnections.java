@@ -9,11 +9,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 
 /// TCP connections to an address that moves: they cannot go on, and without help their clients would find that out by their own
 /// timers.
 final class StaleConnections {
     private static final int ENDING_ROUNDS = 3;
+    /// The release of the address waits for these, at real-time priority. The next owner resets the other clients.
+    private static final int MAX_ENDED = 2_000;
 
     private StaleConnections() {}
 
@@ -21,7 +24,13 @@ final class StaleConnections {
     static void end(InetAddress address) throws IOException {
         try (var sockets = TcpSockets.open()) {
             // Clients come back at once, some before the last of them was told.
-            for (int round = 0; round < ENDING_ROUNDS && sockets.destroy(address) > 0; round++) {
+            int left = MAX_ENDED;
+            for (int round = 0; round < ENDING_ROUNDS && left > 0; round++) {
+                int ended = sockets.destroy(address, left);
+                if (ended == 0) {
+                    break;
+                }
+                left -= ended;
             }
         } catch (SystemCallException e) {
             // Kernels built without it leave the clients to their own timers.
@@ -40,16 +49,16 @@ final class StaleConnections {
         }
         var unreachable = Optional.<SystemCallException>empty();
         int told = 0;
+        // Among 100,000 clients, any fixed number is in the window of some, which may then ignore every repetition.
+        int sequence = ThreadLocalRandom.current().nextInt();
         try (var socket = IpSocket.open(address)) {
             for (var peer : peers) {
                 try {
-                    var segment = TcpSegments.tickle(address, peer.port(), peer.remote(), peer.remotePort());
+                    var segment = TcpSegments.tickle(address, peer.port(), peer.remote(), peer.remotePort(), sequence);
                     authorizer.perform(() -> socket.send(segment, peer.remote()));
                     told++;
                 } catch (SystemCallException e) {
-                    if (e.errno() != SystemCallException.ENETUNREACH && e.errno() != SystemCallException.EHOSTUNREACH) {
-                        throw e;
-                    }
+                    // A missing route, a firewall rule or a full neighbour table must not cost the others their packet.
                     unreachable = Optional.of(e);
                 }
             }

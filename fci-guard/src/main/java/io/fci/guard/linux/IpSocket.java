@@ -27,11 +27,13 @@ public final class IpSocket implements AutoCloseable {
         return new IpSocket(socket);
     }
 
+    /// Fails instead of waiting while packets for unresolved neighbours fill the socket's buffer: the lease could
+    /// expire during that wait.
     public void send(byte[] packet, InetAddress to) throws SystemCallException {
         try (var arena = Arena.ofConfined()) {
             var message = arena.allocate(packet.length, 4);
             message.copyFrom(MemorySegment.ofArray(packet));
-            Sockets.send(socket, message, Sockets.name(arena, to, 0));
+            Sockets.send(socket, message, Sockets.name(arena, to, 0), Sockets.DONT_WAIT);
         }
     }
 

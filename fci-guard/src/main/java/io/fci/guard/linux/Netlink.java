@@ -10,6 +10,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /// One netlink socket: requests, acknowledgements and dumps. For one thread at a time.
 final class Netlink implements AutoCloseable {
@@ -194,16 +195,24 @@ final class Netlink implements AutoCloseable {
             again.run();
             begin(type, REQUEST_DUMP).put(body);
             send();
-            interrupted = read(doing, wanted, each);
+            interrupted = read(doing, wanted, each, () -> false);
         }
         if (interrupted) {
             throw new SystemCallException(doing, 11);
         }
     }
 
-    private boolean read(String doing, int wanted, Message each) throws SystemCallException {
+    /// Reads a table that the kernel does not check for changes, until its end or until `enough` is true after a
+    /// datagram. In the second case the socket can only be closed, which spares the kernel the rest of the table.
+    void scan(String doing, int type, byte[] body, Message each, BooleanSupplier enough) throws SystemCallException {
+        begin(type, REQUEST_DUMP).put(body);
+        send();
+        read(doing, type, each, enough);
+    }
+
+    private boolean read(String doing, int wanted, Message each, BooleanSupplier enough) throws SystemCallException {
         boolean interrupted = false;
-        while (true) {
+        while (!enough.getAsBoolean()) {
             int length = receive(doing);
             for (int at = 0; at + 16 <= length; at += align(Math.max(16, reading.getInt(at)))) {
                 if (reading.getInt(at + 8) != sequence) {
@@ -226,6 +235,7 @@ final class Netlink implements AutoCloseable {
                 }
             }
         }
+        return interrupted;
     }
 
     /// A dump that broke off ends like any other, with an error number in its last message; 0: it is complete.

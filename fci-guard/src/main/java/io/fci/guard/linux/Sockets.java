@@ -99,9 +99,14 @@ final class Sockets {
     }
 
     static void send(Descriptor socket, MemorySegment message, MemorySegment to) throws SystemCallException {
+        send(socket, message, to, 0);
+    }
+
+    static void send(Descriptor socket, MemorySegment message, MemorySegment to, int flags)
+            throws SystemCallException {
         try {
-            long sent = (long) SEND.invokeExact(Libc.captured(), socket.number(), message, message.byteSize(), 0, to,
-                    to.equals(MemorySegment.NULL) ? 0 : (int) to.byteSize());
+            long sent = (long) SEND.invokeExact(Libc.captured(), socket.number(), message, message.byteSize(), flags,
+                    to, to.equals(MemorySegment.NULL) ? 0 : (int) to.byteSize());
             if (sent != message.byteSize()) {
                 throw Libc.failed("send");
             }

@@ -12,13 +12,13 @@ public final class TcpSegments {
 
     private TcpSegments() {}
 
-    /// An empty acknowledgement with the numbers 0. A peer that believes in the connection answers with the numbers that it
-    /// expects (RFC 9293, 3.10.7.4), and to these whoever has no such connection says RST.
-    public static byte[] tickle(InetAddress from, int port, InetAddress to, int toPort) {
+    /// An empty acknowledgement. If `sequence` is outside its window, a peer that still has the connection answers with
+    /// the numbers that it expects (RFC 9293, 3.10.7.4), and a host without the connection answers those with RST.
+    public static byte[] tickle(InetAddress from, int port, InetAddress to, int toPort, int sequence) {
         byte[] source = from.getAddress();
         byte[] target = to.getAddress();
-        var tcp = ByteBuffer.allocate(TCP_BYTES).putShort((short) port).putShort((short) toPort).putInt(0).putInt(0)
-                .put((byte) (TCP_BYTES / 4 << 4)).put((byte) ACK).putShort((short) 0).putShort((short) 0)
+        var tcp = ByteBuffer.allocate(TCP_BYTES).putShort((short) port).putShort((short) toPort).putInt(sequence)
+                .putInt(0).put((byte) (TCP_BYTES / 4 << 4)).put((byte) ACK).putShort((short) 0).putShort((short) 0)
                 .putShort((short) 0).array();
         int sum = checksum(pseudoHeader(source, target), tcp);
         tcp[16] = (byte) (sum >> 8);

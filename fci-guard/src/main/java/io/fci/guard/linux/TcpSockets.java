@@ -10,12 +10,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The TCP connections of this machine, over sock_diag. Only for the thread that opened it.
 public final class TcpSockets implements AutoCloseable {
-    private static final int SOCK_DIAG = 4;
+    static final int SOCK_DIAG = 4;
     /// TCPDIAG_GETSOCK: the newer request has to name a family.
-    private static final int OF_ANY_FAMILY = 18;
+    static final int OF_ANY_FAMILY = 18;
     private static final int DESTROY = 21;
     private static final int TCP = 6;
-    private static final byte INET = 2;
+    static final byte INET = 2;
+    private static final byte INET6 = 10;
+    /// INET_DIAG_REQ_BYTECODE, and its instruction INET_DIAG_BC_S_COND.
+    private static final short FILTER = 1;
+    private static final byte LOCAL_ADDRESS_IS = 7;
     /// Every state but LISTEN, TIME_WAIT and CLOSE: what has a peer that may wait for it.
     private static final int WITH_A_PEER = ((1 << 12) - 1) & ~(1 << 10 | 1 << 6 | 1 << 7 | 1);
     private static final int LISTENING = 1 << 10;
@@ -23,6 +27,7 @@ public final class TcpSockets implements AutoCloseable {
     private static final int IPV6_ONLY = 11;
     private static final int HEADERS = 16 + 72;
     private static final int ID_LENGTH = 48;
+    private static final int ANY_PORT = -1;
     private static final int ENOENT = 2;
     private static final byte[] MAPPED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, (byte) 0xff, (byte) 0xff};
 
@@ -39,12 +44,13 @@ public final class TcpSockets implements AutoCloseable {
         return new TcpSockets(Netlink.openConfined(SOCK_DIAG));
     }
 
-    /// Ends every connection whose end here is `address`: both sides see a reset. EOPNOTSUPP where the kernel cannot do it.
+    /// Ends up to `max` connections whose local end is `address`: both sides see a reset. EOPNOTSUPP where the kernel
+    /// cannot do it.
     ///
-    /// @return how many there were
-    public int destroy(InetAddress address) throws SystemCallException {
+    /// @return how many it has ended
+    public int destroy(InetAddress address, int max) throws SystemCallException {
         int destroyed = 0;
-        for (var identity : of(address)) {
+        for (var identity : of(address, max)) {
             netlink.begin(DESTROY, Netlink.REQUEST_ACK).put(identity.family()).put((byte) TCP).putShort((short) 0)
                     .putInt(WITH_A_PEER).put(identity.id());
             try {
@@ -62,21 +68,38 @@ public final class TcpSockets implements AutoCloseable {
 
     /// Of both families at once: the kernel looks through its table of all connections for each dump, for some milliseconds on a
     /// machine with much memory, while the clients wait for the end of this.
-    private List<Identity> of(InetAddress address) throws SystemCallException {
-        byte[] ipv6 = ipv6(address.getAddress());
+    private static List<Identity> of(InetAddress address, int max) throws SystemCallException {
         var found = new ArrayList<Identity>();
-        var body = ByteBuffer.allocate(4 + ID_LENGTH + 8).order(ByteOrder.nativeOrder())
-                .putInt(4 + ID_LENGTH, WITH_A_PEER);
-        netlink.dump("reading the connections of this machine", OF_ANY_FAMILY, body.array(), OF_ANY_FAMILY,
-                (message, at) -> {
-                    byte family = message.get(at + 16);
-                    byte[] id = new byte[ID_LENGTH];
-                    message.get(at + 20, id);
-                    if (Arrays.equals(ipv6, ipv6(Arrays.copyOfRange(id, 4, family == INET ? 8 : 20)))) {
-                        found.add(new Identity(family, id));
-                    }
-                }, found::clear);
+        try (var listing = Netlink.openConfined(SOCK_DIAG)) {
+            listing.scan("reading the connections of this machine", OF_ANY_FAMILY, requestFor(address),
+                    (message, at) -> {
+                        if (found.size() < max) {
+                            byte[] id = new byte[ID_LENGTH];
+                            message.get(at + 20, id);
+                            found.add(new Identity(message.get(at + 16), id));
+                        }
+                    }, () -> found.size() >= max);
+        }
         return found;
+    }
+
+    /// An `inet_diag_req` for the sockets in a set of states.
+    static byte[] request(int states) {
+        return ByteBuffer.allocate(4 + ID_LENGTH + 8).order(ByteOrder.nativeOrder()).putInt(4 + ID_LENGTH, states)
+                .array();
+    }
+
+    /// The kernel filters, so that the connections of other addresses cost the real-time guard little. An IPv4
+    /// condition also matches the mapped addresses of dual-stack sockets. A jump past the program's end rejects.
+    private static byte[] requestFor(InetAddress address) {
+        byte[] request = request(WITH_A_PEER);
+        byte[] raw = address.getAddress();
+        int length = 12 + raw.length;
+        return ByteBuffer.allocate(request.length + 4 + length).order(ByteOrder.nativeOrder()).put(request)
+                .putShort((short) (4 + length)).putShort(FILTER)
+                .put(LOCAL_ADDRESS_IS).put((byte) length).putShort((short) (length + 4))
+                .put(raw.length == 4 ? INET : INET6).put((byte) (8 * raw.length)).putShort((short) 0)
+                .putInt(ANY_PORT).put(raw).array();
     }
 
     /// Whether somebody listens who would get connections to that port of `address` on any interface, if this machine had the address.

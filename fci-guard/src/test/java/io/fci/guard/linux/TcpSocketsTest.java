@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.ServerSocketChannel;
+import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,14 +43,33 @@ class TcpSocketsTest {
                 var two = Pair.on("127.99.0.1");
                 var other = Pair.on("127.99.0.2");
                 var sockets = TcpSockets.open()) {
-            assertThat(sockets.destroy(InetAddress.ofLiteral("127.99.0.1"))).isEqualTo(2);
+            assertThat(sockets.destroy(InetAddress.ofLiteral("127.99.0.1"), 10)).isEqualTo(2);
             for (var pair : new Pair[]{one, two}) {
                 assertThatThrownBy(() -> pair.client().getInputStream().read()).isInstanceOf(SocketException.class)
                         .hasMessageContaining("reset");
             }
             other.server().getOutputStream().write('x');
             assertThat(other.client().getInputStream().read()).isEqualTo('x');
-            assertThat(sockets.destroy(InetAddress.ofLiteral("127.99.0.1"))).isZero();
+            assertThat(sockets.destroy(InetAddress.ofLiteral("127.99.0.1"), 10)).isZero();
+        }
+    }
+
+    @Test
+    void noMoreConnectionsAreEndedThanAskedFor() throws IOException {
+        assumeTrue(Self.root(), "needs root");
+        var address = InetAddress.ofLiteral("127.99.0.7");
+        var pairs = new ArrayList<Pair>();
+        try (var sockets = TcpSockets.open()) {
+            // More than one datagram holds, so that the first list is abandoned halfway.
+            for (int i = 0; i < 400; i++) {
+                pairs.add(Pair.on("127.99.0.7"));
+            }
+            assertThat(sockets.destroy(address, 3)).isEqualTo(3);
+            assertThat(sockets.destroy(address, 1_000)).isEqualTo(397);
+        } finally {
+            for (var pair : pairs) {
+                pair.close();
+            }
         }
     }
 
@@ -63,7 +83,7 @@ class TcpSocketsTest {
                 var sockets = TcpSockets.open()) {
             client.setSoTimeout((int) scaled(30_000));
             assertThat(server.isConnected()).isTrue();
-            assertThat(sockets.destroy(InetAddress.ofLiteral("127.99.0.3"))).isEqualTo(1);
+            assertThat(sockets.destroy(InetAddress.ofLiteral("127.99.0.3"), 10)).isEqualTo(1);
             assertThatThrownBy(() -> client.getInputStream().read()).hasMessageContaining("reset");
         }
     }
@@ -74,7 +94,7 @@ class TcpSocketsTest {
         try (var pair = Pair.on("127.99.0.4"); var socket = IpSocket.open(pair.client().getInetAddress())) {
             for (int i = 0; i < 3; i++) {
                 socket.send(TcpSegments.tickle(pair.server().getLocalAddress(), pair.server().getLocalPort(),
-                        pair.client().getLocalAddress(), pair.client().getLocalPort()),
+                        pair.client().getLocalAddress(), pair.client().getLocalPort(), i << 30),
                         pair.client()
                                 .getLocalAddress());
             }

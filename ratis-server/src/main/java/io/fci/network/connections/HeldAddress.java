@@ -17,7 +17,8 @@ import java.util.Optional;
 ///
 /// @param network whose hosts are its neighbours; empty for a tunnel, which has none
 /// @param resets whether its TCP connections are reset when it moves
-record HeldAddress(InetAddress address, Optional<String> network, boolean resets, long epoch, boolean stopping) {
+record HeldAddress(InetAddress address, String group, Optional<String> network, boolean resets, long epoch,
+        boolean stopping) {
     static List<HeldAddress> on(NodeName node, State state) {
         var held = new ArrayList<HeldAddress>();
         state.groups().ownedBy(node).forEach(group -> {
@@ -26,7 +27,8 @@ record HeldAddress(InetAddress address, Optional<String> network, boolean resets
             for (var resource : group.inEffect().resources()) {
                 if (stopping || group.resource(resource.name()).phase() == Phase.ONLINE) {
                     group.inEffect().ip(resource).ifPresent(ip -> held.add(new HeldAddress(InetAddress.ofLiteral(ip),
-                            network(resource.kind()), resets(resource.kind()), owner.epoch(), stopping)));
+                            group.name().value(), network(resource.kind()), resets(resource.kind()),
+                            owner.epoch(), stopping)));
                 }
             }
         });

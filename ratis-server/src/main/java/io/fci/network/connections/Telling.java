@@ -2,6 +2,7 @@ package io.fci.network.connections;
 
 import io.fci.consensus.Journal;
 import io.fci.core.preflight.BackgroundDelay;
+import io.fci.core.state.Group;
 import io.fci.core.state.GroupTable;
 import io.fci.core.state.Networks;
 import io.fci.core.state.Node;
@@ -9,6 +10,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceState.Phase;
 import io.fci.core.state.State;
 import io.fci.network.PeerSelection;
+import io.fci.network.connections.ConnectionSampler.Sample;
 import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import io.fci.transport.PeerDialer;
@@ -20,8 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,30 +33,32 @@ import org.slf4j.LoggerFactory;
 /// Tells the other nodes, when it changes, who is connected to the addresses that this node has. One thread of its own;
 /// never waits for a node.
 public final class Telling implements AutoCloseable {
-    /// Of all addresses of a node together.
-    static final int MOST_CONNECTIONS = 2_000;
-
     private static final Logger LOG = LoggerFactory.getLogger(Telling.class);
     private static final long PAUSE_MILLIS = 500;
+    /// A stall during one reading must not leave the report outdated for ten times as long.
+    private static final long MAX_PAUSE_MILLIS = 3_000;
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
     /// A move or a new incarnation is reported after this delay, which keeps the work out of the move itself.
     private static final long DEBOUNCE_MILLIS = 50;
     /// Reading the IPv6 neighbours starts a program, so it is done less often while no address moves.
     private static final long IPV6_NANOS = 5_000_000_000L;
-    /// Said again although nothing changed: a node that was restarted has forgotten it.
+    /// The peers' versions are verified although nothing changed: a node that was restarted has forgotten the report.
     private static final long AGAIN_NANOS = 10_000_000_000L;
 
     private final NodeName self;
-    private final String clusterId;
     private final Journal journal;
     private final PeerDialer dialer;
     private final Clock clock;
-    private final TcpTable table;
+    private final ClientResets resets;
+    private final ConnectionWarnings warnings;
+    private final ReportLog log;
+    private final TcpTable table = new TcpTable(ClientReport.MAX_CONNECTIONS);
     private final Neighbourhood neighbours;
     private final ClientReport report = new ClientReport();
-    private final Map<NodeName, Listener> listeners = new ConcurrentHashMap<>();
+    private final Map<NodeName, ReportSender> senders = new ConcurrentHashMap<>();
     private final BackgroundDelay delay = new BackgroundDelay();
     private final BackgroundTask task;
-    private Set<ClientConnection> said = Set.of();
+    private Map<InetAddress, Sample> connections = Map.of();
     private List<HeldAddress> held = List.of();
     private Map<NodeName, Long> incarnations = Map.of();
     private List<InetAddress> ipv6Hosts = List.of();
@@ -63,21 +67,22 @@ public final class Telling implements AutoCloseable {
     private long saidAt;
     private long dueAt;
     private long debounceMillis = DEBOUNCE_MILLIS;
-    private boolean failed;
+    private Optional<String> failure = Optional.empty();
 
     /// @param fatal ends the process: the next owner would know nobody who was connected
     public Telling(NodeName self, String clusterId, Journal journal, PeerDialer dialer, Clock clock,
-            Consumer<Throwable> fatal) {
+            ClientResets resets, ConnectionWarnings warnings, Consumer<Throwable> fatal) {
         this.self = self;
-        this.clusterId = clusterId;
         this.journal = journal;
         this.dialer = dialer;
         this.clock = clock;
-        this.table = new TcpTable(Path.of("/proc/net"));
+        this.resets = resets;
+        this.warnings = warnings;
+        this.log = new ReportLog(clusterId, self, ThreadLocalRandom.current().nextLong());
         this.neighbours = new Neighbourhood(Path.of("/proc/net"));
         this.saidAt = clock.monotonicNanos();
         this.dueAt = saidAt;
-        this.task = new BackgroundTask("clients", fatal).wakeOn(journal.changes(_ -> true))
+        this.task = new BackgroundTask("clients", fatal).onPlatformThread().wakeOn(journal.changes(_ -> true))
                 .debounced(() -> Duration.ofMillis(debounceMillis)).start(Duration.ZERO, this::step);
     }
 
@@ -91,9 +96,11 @@ public final class Telling implements AutoCloseable {
         boolean joined = trackPeers(state);
         if (moved || joined || begin - dueAt >= 0) {
             look(state, moved);
+            resets.prune((node, address) -> isOutdated(state, node, address));
+            warnings.update(report.partialGroups(), resets.partialGroups(), failure, begin);
             // Listing very many connections is slow: spend at most a tenth of a CPU on it.
             long rest = 10 * (clock.monotonicNanos() - begin) / 1_000_000;
-            dueAt = clock.monotonicNanos() + Math.max(PAUSE_MILLIS, rest) * 1_000_000;
+            dueAt = clock.monotonicNanos() + Math.clamp(rest, PAUSE_MILLIS, MAX_PAUSE_MILLIS) * 1_000_000;
             debounceMillis = Math.clamp(Math.max(rest, held.size()), DEBOUNCE_MILLIS, PAUSE_MILLIS);
         }
         return Duration.ofNanos(dueAt - clock.monotonicNanos());
@@ -118,7 +125,7 @@ public final class Telling implements AutoCloseable {
         incarnations = peers(state).collect(Collectors.toMap(Node::name, node -> node.life().last()));
         before.forEach((node, incarnation) -> {
             if (!incarnation.equals(incarnations.get(node))) {
-                Optional.ofNullable(listeners.remove(node)).ifPresent(Listener::close);
+                Optional.ofNullable(senders.remove(node)).ifPresent(ReportSender::close);
             }
         });
         return !incarnations.equals(before);
@@ -131,32 +138,30 @@ public final class Telling implements AutoCloseable {
         if (hosts.size() <= PeerSelection.MAX_OBSERVERS) {
             return hosts.stream();
         }
-        return hosts.stream().filter(node -> (!said.isEmpty() && incarnations.containsKey(node.name()))
+        return hosts.stream().filter(node -> (!log.isEmpty() && incarnations.containsKey(node.name()))
                 || state.groups().ownedBy(self).anyMatch(group -> node.mayHost(group.spec())));
     }
 
-    /// @param moved forces a report, because a node that has started an address has consumed the previous one
+    /// @param moved forces a report, because a node of 0.3.0 that has started an address has consumed the previous one
     private void look(State state, boolean moved) {
-        var present = present(state, moved);
-        boolean toAll = !present.equals(said)
-                || (!present.isEmpty() && (moved || clock.monotonicNanos() - saidAt > AGAIN_NANOS));
+        boolean toAll = log.publish(present(state, moved))
+                || (!log.isEmpty() && (moved || clock.monotonicNanos() - saidAt > AGAIN_NANOS));
         if (toAll) {
-            said = present;
             saidAt = clock.monotonicNanos();
         }
-        peers(state).map(this::listener)
-                .filter(peer -> toAll || peer.missed() || (!present.isEmpty() && peer.disconnected()))
-                .forEach(peer -> peer.tell(present));
+        peers(state).map(this::sender)
+                .filter(peer -> toAll || peer.missed() || (!log.isEmpty() && peer.disconnected()))
+                .forEach(ReportSender::send);
     }
 
-    private Listener listener(Node node) {
-        return listeners.computeIfAbsent(node.name(),
-                _ -> new Listener(node.name(), node.addresses().api(), dialer, clusterId, self));
+    private ReportSender sender(Node node) {
+        return senders.computeIfAbsent(node.name(),
+                _ -> new ReportSender(node.name(), node.addresses().api(), dialer, log, REQUEST_TIMEOUT));
     }
 
-    private Set<ClientConnection> present(State state, boolean moved) {
+    private Map<InetAddress, AddressClients> present(State state, boolean moved) {
         long now = clock.monotonicNanos();
-        var addresses = report.track(held, address -> isOnline(state, address), now);
+        var addresses = report.track(held, address -> onlineIn(state, address).findAny().isPresent(), now);
         var routers = new ArrayList<Neighbourhood.Router>();
         var hosts = new ArrayList<InetAddress>();
         if (addresses.stream().anyMatch(HeldAddress::isIpv4)) {
@@ -171,27 +176,34 @@ public final class Telling implements AutoCloseable {
             routers.addAll(neighbours.routers(false));
             hosts.addAll(ipv6Hosts);
         }
-        return report.next(connections(addresses), routers.stream().map(Neighbourhood.Router::address).toList(), hosts);
+        readConnections(addresses);
+        return report.next(connections, routers.stream().map(Neighbourhood.Router::address).toList(), hosts);
     }
 
-    private List<ClientConnection> connections(List<HeldAddress> addresses) {
-        var wanted = addresses.stream().filter(HeldAddress::resets).map(HeldAddress::address).toList();
+    /// After a failure, the last list stays in the report.
+    private void readConnections(List<HeldAddress> addresses) {
         try {
-            var found = wanted.isEmpty() ? List.<ClientConnection>of() : table.to(wanted, MOST_CONNECTIONS);
-            failed = false;
-            return found;
+            connections = table.to(addresses.stream().filter(HeldAddress::resets)
+                    .collect(Collectors.toMap(HeldAddress::address, HeldAddress::group, (_, later) -> later)));
+            failure = Optional.empty();
         } catch (IOException e) {
-            if (!failed) {
+            if (failure.isEmpty()) {
                 LOG.warn("Could not report this node's client connections: error={}", e.getMessage());
             }
-            failed = true;
-            return said.stream().filter(each -> !each.isOnlyMachine()).toList();
+            failure = Optional.of(String.valueOf(e.getMessage()));
         }
     }
 
-    private static boolean isOnline(State state, InetAddress address) {
+    /// Whether a node's report about an address is of no more use: no group has it, or another node has started it.
+    private static boolean isOutdated(State state, NodeName node, InetAddress address) {
+        return state.groups().withAddress(Networks.text(address.getAddress())).findAny().isEmpty()
+                || onlineIn(state, address).flatMap(group -> group.owner().stream())
+                        .anyMatch(owner -> !owner.node().equals(node));
+    }
+
+    private static Stream<Group> onlineIn(State state, InetAddress address) {
         var ip = Networks.text(address.getAddress());
-        return state.groups().withAddress(ip).anyMatch(group -> group.inEffect().resources().stream()
+        return state.groups().withAddress(ip).filter(group -> group.inEffect().resources().stream()
                 .anyMatch(resource -> group.inEffect().ip(resource).equals(Optional.of(ip))
                         && group.resource(resource.name()).phase() == Phase.ONLINE));
     }
@@ -199,6 +211,6 @@ public final class Telling implements AutoCloseable {
     @Override
     public void close() {
         task.close();
-        listeners.values().forEach(Listener::close);
+        senders.values().forEach(ReportSender::close);
     }
 }

@@ -5,74 +5,65 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.transport.guard.Peer;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.ByteOrder;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.ServerSocketChannel;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TcpTableTest {
-    private static final InetAddress VIP = InetAddress.ofLiteral("10.77.0.50");
-    private static final InetAddress VIP6 = InetAddress.ofLiteral("fd77::50");
+    private final TcpTable table = new TcpTable(10_000);
 
-    @TempDir
-    private Path net;
+    private List<Peer> to(InetAddress address) throws IOException {
+        return table.to(Map.of(address, "orders")).values().stream()
+                .flatMap(sample -> sample.connections().peers().stream()).toList();
+    }
 
-    /// As a kernel on a little-endian machine shows them.
+    private static Peer peer(Socket client) {
+        return new Peer(client.getPort(), client.getLocalAddress(), client.getLocalPort());
+    }
+
+    /// The second is a dual-stack socket. Other programs may have connections to `::1`.
+    @ParameterizedTest
+    @CsvSource({"INET, 127.99.2.1", "INET6, 127.99.2.3", "INET6, ::1"})
+    void connectionsToTheAddressAreFoundAndNoOthers(StandardProtocolFamily family, String literal) throws IOException {
+        var address = InetAddress.ofLiteral(literal);
+        try (var listening = ServerSocketChannel.open(family).bind(new InetSocketAddress(address, 0));
+                var client = new Socket(address, listening.socket().getLocalPort());
+                var _ = listening.accept()) {
+            assertThat(to(address)).filteredOn(peer -> peer.port() == client.getPort()).containsExactly(peer(client));
+            assertThat(to(InetAddress.ofLiteral("127.99.2.9"))).isEmpty();
+        }
+    }
+
     @Test
-    void establishedConnectionsToTheAddressesAreFoundAndNoOthers() throws IOException {
-        Assumptions.assumeTrue(ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN);
-        Files.writeString(net.resolve("tcp"), """
-                  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode
-                   0: 32004D0A:1538 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 11 1 0 100 0
-                   1: 32004D0A:1538 64004D0A:9C40 01 00000000:00000000 00:00000000 00000000     0        0 12 1 0 20 4
-                   2: 33004D0A:1538 64004D0A:9C41 01 00000000:00000000 00:00000000 00000000     0        0 13 1 0 20 4
-                   3: 32004D0A:1538 64004D0A:9C42 06 00000000:00000000 03:00000017 00000000     0        0 0 3 0 20 4
-                """);
-        Files.writeString(net.resolve("tcp6"), """
-                  sl  local_address                         remote_address                        st tx_queue rx_queue
-                   0: 0000000000000000FFFF000032004D0A:1F90 0000000000000000FFFF000064004D0A:9C43 01 00000000:00000000
-                   1: 000077FD000000000000000050000000:1F90 000077FD000000000000000000010000:9C44 01 00000000:00000000
-                   2: 000077FD000000000000000050000000:1F90 000077FD000000000000000000010000:9C44 01 00000000:00000000
-                """);
-        assertThat(new TcpTable(net).to(List.of(VIP, VIP6), 10)).containsExactly(
-                new ClientConnection(VIP, new Peer(5_432, InetAddress.ofLiteral("10.77.0.100"), 40_000)),
-                new ClientConnection(VIP, new Peer(8_080, InetAddress.ofLiteral("10.77.0.100"), 40_003)),
-                new ClientConnection(VIP6, new Peer(8_080, InetAddress.ofLiteral("fd77::100"), 40_004)));
-        assertThat(new TcpTable(net).to(List.of(VIP, VIP6), 2)).hasSize(2);
-        assertThat(new TcpTable(net).to(List.of(InetAddress.ofLiteral("10.77.0.52")), 10)).isEmpty();
+    void aClientThatHasFinishedSendingStillWaits() throws IOException {
+        var address = InetAddress.ofLiteral("127.99.2.4");
+        try (var listening = new ServerSocket(0, 1, address);
+                var client = new Socket(address, listening.getLocalPort());
+                var server = listening.accept()) {
+            client.shutdownOutput();
+            assertThat(server.getInputStream().read()).isEqualTo(-1);
+            assertThat(to(address)).containsExactly(peer(client));
+        }
     }
 
     @Test
     void aConnectionThatTookThePlaceOfAnotherIsFound() throws IOException {
         var address = InetAddress.ofLiteral("127.99.2.2");
-        var table = new TcpTable(Path.of("/proc/net"));
         try (var listening = new ServerSocket(0, 1, address)) {
             for (int i = 0; i < 2; i++) {
-                try (var client = new Socket(address, listening.getLocalPort()); var server = listening.accept()) {
-                    var expected = new ClientConnection(address,
-                            new Peer(server.getLocalPort(), client.getLocalAddress(), client.getLocalPort()));
-                    assertThat(table.to(List.of(address), 10)).containsExactly(expected);
-                    assertThat(table.to(List.of(address), 10)).as("asked again").containsExactly(expected);
+                try (var client = new Socket(address, listening.getLocalPort()); var _ = listening.accept()) {
+                    assertThat(to(address)).containsExactly(peer(client));
+                    assertThat(to(address)).as("asked again").containsExactly(peer(client));
                 }
             }
-            assertThat(table.to(List.of(address), 10)).isEmpty();
-        }
-    }
-
-    @Test
-    void aConnectionOfThisMachineIsFound() throws IOException {
-        var address = InetAddress.ofLiteral("127.99.2.1");
-        try (var listening = new ServerSocket(0, 1, address);
-                var client = new Socket(address, listening.getLocalPort());
-                var server = listening.accept()) {
-            assertThat(new TcpTable(Path.of("/proc/net")).to(List.of(address), 10))
-                    .containsExactly(new ClientConnection(
-                            address, new Peer(server.getLocalPort(), client.getLocalAddress(), client.getLocalPort())));
+            assertThat(to(address)).isEmpty();
         }
     }
 }

@@ -24,8 +24,6 @@ import java.util.function.Predicate;
 public final class AddressControl {
     private static final int PROBE_MILLIS = 50;
     private static final int KEPT_AT_ONCE = 50;
-    /// Linux answers one tickle in 500 ms (`tcp_invalid_ratelimit`), so only a longer pause repairs a lost answer.
-    private static final List<Integer> TICKLE_PAUSES_MILLIS = List.of(200, 600);
     /// Every half a minute the network is told again in any case.
     private static final long LONGEST_PAUSE_MILLIS = 30_000;
     private static final Series ONCE = new Series(1, 0);
@@ -240,22 +238,11 @@ public final class AddressControl {
         });
     }
 
-    /// At once and twice more: each is one packet that can be lost.
+    /// One packet for each peer. The daemon paces these requests and repeats them, so the guard stores no peers.
     public void tickle(OpenEpoch open, HandsRequest.Tickle request, Authorizer authorizer)
             throws IOException, RefusedException {
-        tickle(open, request, authorizer, 0);
-    }
-
-    private void tickle(OpenEpoch open, HandsRequest.Tickle request, Authorizer authorizer, int round)
-            throws IOException, RefusedException {
-        if (!open.hasAddress(request.resource(), request.address())) {
-            return;
-        }
-        addresses.tickle(request.address(), request.peers(), authorizer);
-        if (round < TICKLE_PAUSES_MILLIS.size()) {
-            chores.after(TICKLE_PAUSES_MILLIS.get(round),
-                    "notifying the clients of " + request.address().getHostAddress(),
-                    () -> tickle(open, request, authorizer.afterAnswer(), round + 1));
+        if (open.hasAddress(request.resource(), request.address())) {
+            addresses.tickle(request.address(), request.peers(), authorizer);
         }
     }
 

@@ -1,0 +1,172 @@
+package io.fci.network.connections;
+
+import io.fci.core.state.NodeName;
+import io.fci.time.BackgroundTask;
+import io.fci.time.Clock;
+import io.fci.transport.guard.Hands;
+import io.fci.transport.guard.Peer;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Stores the reports of the other nodes, and passes the clients of an address that starts here to its agent, at one
+/// pace for the whole node. Thread-safe; one thread of its own.
+public final class ClientResets implements AutoCloseable {
+    /// The start of an address waits for the packets of so many connections.
+    static final int MAX_IMMEDIATE = 100;
+    static final int PACKETS_PER_SECOND = 25_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClientResets.class);
+    /// The other connections wait, so that their packets do not compete with the start of the service.
+    private static final long START_DELAY_NANOS = Duration.ofMillis(250).toNanos();
+
+    private final Clock clock;
+    private final BackgroundTask task;
+    // Guarded by this.
+    private final ReportStore store = new ReportStore(ReportStore.MAX_CONNECTIONS);
+    private final ResetSchedule schedule = new ResetSchedule(ReportStore.MAX_CONNECTIONS);
+    private final Map<InetAddress, Follower> followers = new HashMap<>();
+    /// Of the task's thread.
+    private long nextBatchNanos;
+
+    private record Follower(Predicate<List<Peer>> receiver, long sinceNanos) {}
+
+    private record Delivery(ResetSchedule.Batch batch, Follower follower) {}
+
+    /// @param fatal ends the process: clients would wait for their own timeouts
+    public ClientResets(Clock clock, Consumer<Throwable> fatal) {
+        this.clock = clock;
+        this.nextBatchNanos = clock.monotonicNanos();
+        this.task = new BackgroundTask("client resets", fatal);
+        task.start(BackgroundTask.UNTIL_WOKEN, this::step);
+    }
+
+    /// See [ReportStore#apply]. A move does not wait for the previous owner's last report, so new entries of an address
+    /// that has started here are passed on.
+    synchronized long apply(NodeName node, ReportStore.Update update) {
+        var before = new HashMap<InetAddress, AddressClients>();
+        update.changes().stream().map(ReportStore.Change::address).filter(followers::containsKey)
+                .forEach(address -> before.put(address, store.of(node, address)));
+        long version = store.apply(node, update, clock.monotonicNanos());
+        before.forEach((address, known) -> enqueue(address, store.of(node, address).minus(known)));
+        return version;
+    }
+
+    /// See [ReportStore#prune].
+    synchronized void prune(BiPredicate<NodeName, InetAddress> outdated) {
+        store.prune(outdated, clock.monotonicNanos());
+    }
+
+    synchronized Set<String> partialGroups() {
+        return store.partialGroups();
+    }
+
+    /// The neighbours and the first few connections that the address had elsewhere, for one request to the guard.
+    public synchronized List<Peer> first(InetAddress address) {
+        var neighbours = ConnectionSet.empty(address);
+        var connections = neighbours;
+        for (var clients : store.of(address)) {
+            neighbours = neighbours.plus(clients.neighbours());
+            connections = connections.plus(clients.connections().slice(0, MAX_IMMEDIATE));
+        }
+        var peers = new ArrayList<>(neighbours.slice(0, Hands.MOST_PEERS - 2 * MAX_IMMEDIATE).peers());
+        peers.addAll(connections.slice(0, MAX_IMMEDIATE).peers());
+        return ResetSchedule.withHosts(peers, new HashSet<>());
+    }
+
+    /// Passes on the peers that [#first] left out, those that are reported later, and all repetitions.
+    ///
+    /// @param receiver called on another thread; returns whether it wants more
+    public synchronized void follow(InetAddress address, List<Peer> first, Predicate<List<Peer>> receiver) {
+        long now = clock.monotonicNanos();
+        schedule.cancel(address);
+        followers.put(address, new Follower(receiver, now));
+        var sent = ConnectionSet.of(address, first);
+        var reports = store.of(address);
+        if (!sent.isEmpty()) {
+            warnUnless(schedule.repeat(address, sent, now), address);
+            task.wake();
+        }
+        int connections = reports.stream().mapToInt(clients -> clients.connections().size()).sum();
+        if (connections > 0) {
+            LOG.info("Resetting client connections: clients={} address={}", connections, address.getHostAddress());
+        }
+        // Subtracting from a large set would delay the start, and a few extra packets do no harm.
+        reports.forEach(clients -> enqueue(address, new AddressClients(clients.group(),
+                clients.neighbours().minus(sent),
+                connections > ResetSchedule.MAX_BATCH ? clients.connections() : clients.connections().minus(sent))));
+    }
+
+    public synchronized void unfollow(InetAddress address) {
+        followers.remove(address);
+        schedule.cancel(address);
+    }
+
+    private void enqueue(InetAddress address, AddressClients clients) {
+        var follower = followers.get(address);
+        if (follower != null && clients.size() > 0) {
+            long now = clock.monotonicNanos();
+            long due = clients.connections().size() > MAX_IMMEDIATE ? follower.sinceNanos() + START_DELAY_NANOS : now;
+            boolean neighbours = schedule.add(address, clients.neighbours(), now);
+            warnUnless(schedule.add(address, clients.connections(), due) && neighbours, address);
+            task.wake();
+        }
+    }
+
+    private static void warnUnless(boolean queued, InetAddress address) {
+        if (!queued) {
+            LOG.warn("Too many clients wait for a reset; some will time out: address={}", address.getHostAddress());
+        }
+    }
+
+    private Duration step() {
+        long begin = clock.monotonicNanos();
+        if (begin - nextBatchNanos >= 0) {
+            next(begin).ifPresent(delivery -> deliver(delivery, begin));
+        }
+        return pause();
+    }
+
+    private synchronized Optional<Delivery> next(long now) {
+        return schedule.next(now).flatMap(batch -> Optional.ofNullable(followers.get(batch.address()))
+                .map(follower -> new Delivery(batch, follower)));
+    }
+
+    private void deliver(Delivery delivery, long begin) {
+        var batch = delivery.batch();
+        if (!delivery.follower().receiver().test(batch.peers())) {
+            synchronized (this) {
+                if (followers.remove(batch.address(), delivery.follower())) {
+                    schedule.cancel(batch.address());
+                }
+            }
+        }
+        // On a machine that is too slow for the rate, the guard still leaves the CPU to others between two batches.
+        long interval = batch.peers().size() * 1_000_000_000L / PACKETS_PER_SECOND;
+        nextBatchNanos = begin + Math.max(interval, clock.monotonicNanos() - begin + interval / 4);
+    }
+
+    private synchronized Duration pause() {
+        long now = clock.monotonicNanos();
+        var due = schedule.nanosUntilDue(now);
+        return due.isPresent()
+                ? Duration.ofNanos(Math.max(due.getAsLong(), nextBatchNanos - now))
+                : BackgroundTask.UNTIL_WOKEN;
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+}
