@@ -55,7 +55,7 @@ public final class Telling implements AutoCloseable {
     private final TcpTable table = new TcpTable(ClientReport.MAX_CONNECTIONS);
     private final Neighbourhood neighbours;
     private final ClientReport report = new ClientReport();
-    private final Map<NodeName, ReportSender> senders = new ConcurrentHashMap<>();
+    private final Map<NodeName, UpdateSender> senders = new ConcurrentHashMap<>();
     private final BackgroundDelay delay = new BackgroundDelay();
     private final BackgroundTask task;
     private Map<InetAddress, Sample> connections = Map.of();
@@ -125,7 +125,7 @@ public final class Telling implements AutoCloseable {
         incarnations = peers(state).collect(Collectors.toMap(Node::name, node -> node.life().last()));
         before.forEach((node, incarnation) -> {
             if (!incarnation.equals(incarnations.get(node))) {
-                Optional.ofNullable(senders.remove(node)).ifPresent(ReportSender::close);
+                Optional.ofNullable(senders.remove(node)).ifPresent(UpdateSender::close);
             }
         });
         return !incarnations.equals(before);
@@ -151,12 +151,12 @@ public final class Telling implements AutoCloseable {
         }
         peers(state).map(this::sender)
                 .filter(peer -> toAll || peer.missed() || (!log.isEmpty() && peer.disconnected()))
-                .forEach(ReportSender::send);
+                .forEach(UpdateSender::send);
     }
 
-    private ReportSender sender(Node node) {
+    private UpdateSender sender(Node node) {
         return senders.computeIfAbsent(node.name(),
-                _ -> new ReportSender(node.name(), node.addresses().api(), dialer, log, REQUEST_TIMEOUT));
+                _ -> new UpdateSender(node.name(), node.addresses().api(), dialer, log, REQUEST_TIMEOUT));
     }
 
     private Map<InetAddress, AddressClients> present(State state, boolean moved) {
@@ -211,6 +211,6 @@ public final class Telling implements AutoCloseable {
     @Override
     public void close() {
         task.close();
-        senders.values().forEach(ReportSender::close);
+        senders.values().forEach(UpdateSender::close);
     }
 }

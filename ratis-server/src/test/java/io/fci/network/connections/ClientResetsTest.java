@@ -52,7 +52,7 @@ class ClientResetsTest {
     }
 
     @Test
-    void theStartWaitsForTheNeighboursAndAFewConnectionsAndTheRestFollows() throws Exception {
+    void theStartWaitsForTheNeighboursAndAFewConnectionsAndTheRestFollows() throws InterruptedException {
         report("n1", Map.of(IPV4, SampleClients.withNeighbour(IPV4, clients("orders", IPV4, 0, 2_500))));
         var first = resets.first(IPV4);
         assertThat(first).hasSizeLessThanOrEqualTo(Hands.MOST_PEERS).containsOnlyOnce(SampleClients.neighbour(IPV4));
@@ -66,7 +66,7 @@ class ClientResetsTest {
     }
 
     @Test
-    void aReportThatArrivesAfterTheStartAddsOnlyItsNewClients() throws Exception {
+    void aReportThatArrivesAfterTheStartAddsOnlyItsNewClients() throws InterruptedException {
         report("n1", Map.of(IPV4, clients("orders", IPV4, 0, 1)));
         resets.follow(IPV4, resets.first(IPV4), delivered::add);
         report("n1", Map.of(IPV4, clients("orders", IPV4, 0, 2), IPV6, clients("orders", IPV6, 0, 1)));
@@ -79,7 +79,7 @@ class ClientResetsTest {
     }
 
     @Test
-    void anAgentThatWantsNoMoreGetsNoMore() throws Exception {
+    void anAgentThatWantsNoMoreGetsNoMore() throws InterruptedException {
         var refused = new LinkedBlockingQueue<List<Peer>>();
         report("n1", Map.of(IPV4, clients("orders", IPV4, 0, 1_000), IPV6, clients("other", IPV6, 0, 1_000)));
         resets.follow(IPV4, List.of(), peers -> !refused.add(peers));

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Brings one peer up to date with a [ReportLog], one request at a time. Thread-safe, and never blocks.
-final class ReportSender implements AutoCloseable {
+final class UpdateSender implements AutoCloseable {
     private final PeerChannels channels;
     private final NodeName peer;
     private final String api;
@@ -29,7 +29,7 @@ final class ReportSender implements AutoCloseable {
     private boolean closed;
 
     /// @param api host:port
-    ReportSender(NodeName peer, String api, PeerDialer dialer, ReportLog log, Duration timeout) {
+    UpdateSender(NodeName peer, String api, PeerDialer dialer, ReportLog log, Duration timeout) {
         this.peer = peer;
         this.api = api;
         this.channels = new PeerChannels(dialer);
@@ -70,7 +70,7 @@ final class ReportSender implements AutoCloseable {
         return new StreamObserver<>() {
             @Override
             public void onNext(T reply) {
-                synchronized (ReportSender.this) {
+                synchronized (UpdateSender.this) {
                     replied.accept(reply);
                 }
             }

@@ -27,16 +27,16 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class ReportSenderTest {
+class UpdateSenderTest {
     private final ReportLog log = new ReportLog("cluster", new NodeName("n1"), 1);
     private final ClientResets resets = new ClientResets(new SystemClock(), Throwable::printStackTrace);
     private volatile boolean member = true;
     private Server node;
-    private ReportSender sender;
+    private UpdateSender sender;
 
     private void start(ServerServiceDefinition service) throws IOException {
         node = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)).addService(service).build().start();
-        sender = new ReportSender(new NodeName("n2"), "127.0.0.1:" + node.getPort(), Optional::empty, log,
+        sender = new UpdateSender(new NodeName("n2"), "127.0.0.1:" + node.getPort(), Optional::empty, log,
                 Duration.ofSeconds(scaled(30)));
     }
 
