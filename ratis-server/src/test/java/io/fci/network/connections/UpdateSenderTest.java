@@ -60,7 +60,7 @@ class UpdateSenderTest {
     }
 
     @Test
-    void oneCallSendsEveryStepThatThePeerLacks() throws Exception {
+    void oneCallSendsEveryStepThatThePeerLacks() throws IOException {
         start();
         for (int count = 10; count <= 15; count++) {
             log.publish(Map.of(IPV4, clients("broker", IPV4, 0, count)));
@@ -71,7 +71,7 @@ class UpdateSenderTest {
     }
 
     @Test
-    void aNewOrRestartedDaemonNeedsTheReportAgain() throws Exception {
+    void aNewOrRestartedDaemonNeedsTheReportAgain() throws IOException, InterruptedException {
         start();
         log.publish(Map.of(IPV4, clients("broker", IPV4, 0, 1)));
         assertThat(sender.disconnected()).isTrue();
@@ -83,7 +83,7 @@ class UpdateSenderTest {
     }
 
     @Test
-    void whatDidNotArriveIsKnownUntilItIsSentAgain() throws Exception {
+    void whatDidNotArriveIsKnownUntilItIsSentAgain() throws IOException {
         start();
         member = false;
         log.publish(Map.of(IPV4, clients("broker", IPV4, 0, 1)));
@@ -99,7 +99,7 @@ class UpdateSenderTest {
     }
 
     @Test
-    void aNodeOfAnOlderReleaseGetsTheRequestThatItKnows() throws Exception {
+    void aNodeOfAnOlderReleaseGetsTheRequestThatItKnows() throws IOException, InterruptedException {
         var received = new LinkedBlockingQueue<TellRequest>();
         start(ServerServiceDefinition.builder(ClientsGrpc.SERVICE_NAME).addMethod(ClientsGrpc.getTellMethod(),
                 ServerCalls.asyncUnaryCall((TellRequest request, StreamObserver<TellReply> caller) -> {
