@@ -19,7 +19,8 @@ import java.util.stream.IntStream;
 /// Opens an epoch and performs its [Deed.Open#starts] with one request to the guard.
 ///
 /// @param agents one for each start
-record GroupStart(Deed.Open open, GroupTerms terms, List<Agent> agents, Hands hands, Printed printed) {
+record GroupStart(Deed.Open open, GroupTerms terms, List<Agent> agents, StartCheck check, Hands hands,
+        Printed printed) {
     private static final ResourceStart.Outcome NO_REQUEST = new ResourceStart.Outcome(0, Optional.empty(), 0);
 
     /// The steps' numbers, in the order of the results.
@@ -64,9 +65,13 @@ record GroupStart(Deed.Open open, GroupTerms terms, List<Agent> agents, Hands ha
     /// Ends before a resource that cannot start. Its own step then reports why.
     private List<Optional<ResourceStart>> prepare() {
         var prepared = new ArrayList<Optional<ResourceStart>>();
-        for (var agent : agents) {
+        for (int i = 0; i < agents.size(); i++) {
+            var step = open.starts().get(i).step();
+            if (!check.allowsQuickStart(Residents.claim(step), step.resource())) {
+                return prepared;
+            }
             try {
-                prepared.add(agent.prepareStart());
+                prepared.add(agents.get(i).prepareStart());
             } catch (AgentFailed e) {
                 return prepared;
             }

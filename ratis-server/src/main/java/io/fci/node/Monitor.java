@@ -42,10 +42,8 @@ import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.Remaining;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -99,9 +97,7 @@ public final class Monitor implements AutoCloseable {
     /// Only by the loop: the stops in progress that are not retries.
     private final Set<Long> firstStops = new HashSet<>();
     private volatile Function<Command.Released, CompletableFuture<Command.Released>> releasePreparation;
-    /// Only by the loop: the open epochs in which a resource has stopped.
-    private final Map<GroupName, EpochKey> lastStops = new HashMap<>();
-    private volatile RestartCheck restartCheck = (_, _, _) -> Optional.empty();
+    private volatile StartCheck startCheck = (_, _) -> Optional.empty();
     private volatile boolean stopping;
     /// The incarnation under which the guard is asked what runs here; 0: none.
     private volatile long taking;
@@ -195,8 +191,8 @@ public final class Monitor implements AutoCloseable {
         releasePreparation = preparation;
     }
 
-    public void beforeRestart(RestartCheck check) {
-        restartCheck = check;
+    public void beforeStart(StartCheck check) {
+        startCheck = check;
     }
 
     /// One look in the queue is enough: the state is read after it is taken.
@@ -467,12 +463,12 @@ public final class Monitor implements AutoCloseable {
             });
             case Deed.Open open -> {
                 var group = new GroupStart(open, wire(open.step().terms()),
-                        open.starts().stream().map(start -> residents.begin(start, now())).toList(), hands, printed);
+                        open.starts().stream().map(start -> residents.begin(start, now())).toList(), startCheck, hands,
+                        printed);
                 work.beginAll(group.numbers(), open.step().owned(), group::run);
             }
             case Deed.Start start -> start(start);
             case Deed.Stop stop -> {
-                lastStops.put(stop.step().owned().group(), stop.step().owned());
                 var agent = residents.agent(stop.step());
                 agent.allow(Duration.ofMillis(stop.allowedMillis()));
                 if (residents.beginStop(stop.step())) {
@@ -488,7 +484,6 @@ public final class Monitor implements AutoCloseable {
             }
             case Deed.Close(var number, var step) -> {
                 closing.add(number);
-                lastStops.remove(step.owned().group());
                 begin(number, step, () -> {
                     hands.close(Residents.claim(step));
                     return Result.done();
@@ -517,10 +512,9 @@ public final class Monitor implements AutoCloseable {
     private void start(Deed.Start start) {
         var step = start.step();
         var agent = residents.begin(start, now());
-        boolean again = step.attempt() > 1 || step.owned().equals(lastStops.get(step.owned().group()));
         begin(start.number(), step, () -> {
             printed.starts(step.owned().group().value(), step.resource().name().value());
-            var obstacle = restartCheck.obstacle(Residents.claim(step), step.resource(), again);
+            var obstacle = startCheck.obstacle(Residents.claim(step), step.resource());
             if (obstacle.isPresent()) {
                 throw new AgentFailed(obstacle.get());
             }

@@ -73,6 +73,7 @@ import io.fci.node.preflight.NeedsService;
 import io.fci.node.preflight.Stock;
 import io.fci.node.preflight.Survey;
 import io.fci.node.probe.ProbeLoop;
+import io.fci.node.probe.StartProbes;
 import io.fci.node.requirement.MachineChecker;
 import io.fci.node.requirement.RequirementLoop;
 import io.fci.notify.DeliveryTiming;
@@ -302,6 +303,9 @@ public final class FciServer implements AutoCloseable {
         leading.tell(losses::leading);
         if (!config.witness()) {
             observeHost(shared, life, network, groups.monitor());
+            var startProbes = keep(new StartProbes(config.node(), journal, shared.probes()));
+            groups.monitor().beforeStart(startProbes);
+            news.onOverdue(startProbes::overdue);
         }
         keep(new Soundness(journal::state));
         var trimmer = keep(HeapTrimmer.start(() -> journal.state().revision(), clock));
@@ -440,7 +444,6 @@ public final class FciServer implements AutoCloseable {
         var probes = keep(new ProbeLoop(config.node(), shared.journal(), shared.probes(),
                 shared.units(), timers, ending::because));
         monitor.beforeRelease(probes::withProbes);
-        monitor.beforeRestart(probes::restartObstacle);
         keep(new WatchdogUnitReporter(config.node(), shared.journal(), shared.units()::hasWatchdog,
                 shared.probes()::unitWarnings, ending::because));
         keep(new Telling(config.node(), clusterId, shared.journal(), shared.network(), clock,

@@ -52,7 +52,7 @@ final class GuardNews implements GuardEvents {
     private final List<Consumer<ToDaemon>> listeners = new CopyOnWriteArrayList<>();
     private final List<Runnable> tickListeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Concerned concerned;
-    private volatile Consumer<NodeName> overdueListener = _ -> {};
+    private final List<Consumer<NodeName>> overdueListeners = new CopyOnWriteArrayList<>();
     private volatile Optional<LeaseHealth> health = Optional.empty();
     private volatile boolean leased;
     /// Belongs to the thread that tells how long the guard is quiet.
@@ -94,12 +94,12 @@ final class GuardNews implements GuardEvents {
 
     /// The listener must not block.
     void onOverdue(Consumer<NodeName> listener) {
-        overdueListener = listener;
+        overdueListeners.add(listener);
     }
 
     @Override
     public void overdue(String node) {
-        overdueListener.accept(new NodeName(node));
+        overdueListeners.forEach(listener -> listener.accept(new NodeName(node)));
     }
 
     private Concerned concerned() {

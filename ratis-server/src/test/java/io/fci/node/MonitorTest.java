@@ -59,6 +59,15 @@ class MonitorTest {
     }
 
     @Test
+    void aProcessDoesNotStartBesideACopyThatTheProbesHaveMissed() {
+        station.monitor.beforeStart((_, resource) -> Optional.of("n1 runs it outside of the group")
+                .filter(_ -> resource.name().equals(new ResourceName("web"))));
+        station.up().create();
+        station.await("the start has failed", () -> reports().stream().anyMatch(each -> each.startsWith("web fail")));
+        assertThat(station.hands.done()).noneMatch(request -> request.startsWith("spawn"));
+    }
+
+    @Test
     void aMoveStopsDependentsFirstProvesItAndReleases() {
         station.up().create().awaitOnline();
         var owned = station.owned();

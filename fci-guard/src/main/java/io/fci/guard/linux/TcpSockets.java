@@ -1,6 +1,9 @@
 package io.fci.guard.linux;
 
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -120,6 +123,27 @@ public final class TcpSockets implements AutoCloseable {
                     }
                 }, () -> found.set(false));
         return found.get();
+    }
+
+    /// The local ends of all listeners. Unlike `/proc/net/tcp`, this does not walk the table of connections.
+    public List<InetSocketAddress> listeners() throws SystemCallException {
+        var found = new ArrayList<InetSocketAddress>();
+        netlink.dump("reading the listening sockets of this machine", OF_ANY_FAMILY, request(LISTENING), OF_ANY_FAMILY,
+                (message, at) -> {
+                    byte[] bound = new byte[message.get(at + 16) == INET ? 4 : 16];
+                    message.get(at + 24, bound);
+                    int port = (message.get(at + 20) & 0xff) << 8 | (message.get(at + 21) & 0xff);
+                    found.add(new InetSocketAddress(address(bound), port));
+                }, found::clear);
+        return found;
+    }
+
+    private static InetAddress address(byte[] raw) {
+        try {
+            return InetAddress.getByAddress(raw);
+        } catch (UnknownHostException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /// @param both whether a socket of IPv6 takes IPv4, too

@@ -55,6 +55,20 @@ class TcpSocketsTest {
     }
 
     @Test
+    void listenersAreListedWithoutTheirConnections() throws IOException {
+        try (var pair = Pair.on("127.99.0.8");
+                var dualStack = new ServerSocket(0, 1, InetAddress.ofLiteral("127.99.0.8"));
+                var ipv4 = ServerSocketChannel.open(StandardProtocolFamily.INET)
+                        .bind(new InetSocketAddress(dualStack.getInetAddress(), 0));
+                var sockets = TcpSockets.open()) {
+            assertThat(sockets.listeners())
+                    .filteredOn(each -> each.getAddress().equals(pair.server().getLocalAddress()))
+                    .containsExactlyInAnyOrder((InetSocketAddress) dualStack.getLocalSocketAddress(),
+                            (InetSocketAddress) ipv4.getLocalAddress());
+        }
+    }
+
+    @Test
     void noMoreConnectionsAreEndedThanAskedFor() throws IOException {
         assumeTrue(Self.root(), "needs root");
         var address = InetAddress.ofLiteral("127.99.0.7");

@@ -3,17 +3,13 @@ package io.fci.node.probe;
 import io.fci.consensus.Journal;
 import io.fci.consensus.ReportSender;
 import io.fci.core.command.Command;
-import io.fci.core.placement.ProbeResults;
 import io.fci.core.preflight.ProbeSchedule;
 import io.fci.core.preflight.ProbeSchedule.Round;
 import io.fci.core.state.EventCode;
-import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.ResourceSpec;
 import io.fci.resource.systemd.UnitStates;
 import io.fci.time.BackgroundTask;
 import io.fci.time.PausableClock;
-import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.GuardProbes;
 import io.fci.transport.guard.HandsRefused;
 import java.time.Duration;
@@ -40,7 +36,6 @@ public final class ProbeLoop implements AutoCloseable {
 
     private final Journal journal;
     private final PausableClock clock;
-    private final NodeName self;
     private final ResourceProber prober;
     private final ProcessProber processes;
     private final Consumer<Throwable> fatal;
@@ -55,7 +50,6 @@ public final class ProbeLoop implements AutoCloseable {
         this.journal = journal;
         this.clock = clock;
         this.fatal = fatal;
-        this.self = self;
         this.processes = new ProcessProber(self, guard);
         this.prober = new ResourceProber(self, guard, units, new DuplicateFinder(guard, clock), processes);
         this.schedule = new ProbeSchedule(self);
@@ -89,20 +83,6 @@ public final class ProbeLoop implements AutoCloseable {
             }
         });
         return result.completeOnTimeout(release, RELEASE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    /// A process has often exited because an administrator restarts it by hand. Blocks for a bounded time.
-    ///
-    /// @return why the resource must not start again now
-    public Optional<String> restartObstacle(GroupClaim claim, ResourceSpec resource, boolean again)
-            throws HandsRefused {
-        var group = journal.state().group(new GroupName(claim.group()))
-                .filter(its -> ProbeResults.isWatchedOn(its, resource.name(), self)
-                        && (again || ProbeResults.isActiveOn(its, resource.name(), self))
-                        && its.spec().resources().contains(resource));
-        return group.isEmpty()
-                ? Optional.empty()
-                : processes.findBesideOwn(claim, group.get(), resource).map(found -> self + " " + found);
     }
 
     private void start(Round round) {

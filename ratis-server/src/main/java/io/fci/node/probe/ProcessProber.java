@@ -49,9 +49,12 @@ final class ProcessProber {
     /// On the owner, a search that fails blocks nothing: the node has verified its own stops.
     Optional<String> findBesideOwn(GroupClaim claim, Group group, ResourceSpec resource) throws HandsRefused {
         // A process that has escaped from the resource is its own, and has a finding of its own.
-        return attempt(resource, () -> guard.findUncontained(claim.group(), resource.name().value()).isPresent()
-                ? Optional.empty()
-                : find(claim, group, resource));
+        return attempt(resource, () -> {
+            var found = find(claim, group, resource);
+            return found.isEmpty() || guard.findUncontained(claim.group(), resource.name().value()).isPresent()
+                    ? Optional.empty()
+                    : found;
+        });
     }
 
     /// Omits the processes that run with their configured command line.

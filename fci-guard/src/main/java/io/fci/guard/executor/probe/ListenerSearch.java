@@ -1,6 +1,8 @@
 package io.fci.guard.executor.probe;
 
 import io.fci.guard.executor.probe.ListeningSockets.Endpoint;
+import io.fci.guard.linux.SystemCallException;
+import io.fci.guard.linux.TcpSockets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,13 +80,27 @@ final class ListenerSearch {
             if (wanted.stream().anyMatch(each -> !each.startsWith(protocol + ":" + NODE_NAMESPACE))) {
                 return true;
             }
-            if (!wanted.isEmpty() && table(SELF, NODE_NAMESPACE, protocol).values().stream()
+            if (!wanted.isEmpty() && ownEndpoints(protocol).stream()
                     .map(endpoint -> new Listener(NODE_NAMESPACE, endpoint, "").socket())
                     .anyMatch(socket -> wanted.stream().anyMatch(each -> each.startsWith(socket)))) {
                 return true;
             }
         }
         return false;
+    }
+
+    /// Each start waits for this, and reading `/proc/net/tcp` takes milliseconds even without connections.
+    private Collection<Endpoint> ownEndpoints(String protocol) throws IOException {
+        if (protocol.equals("tcp")) {
+            try (var sockets = TcpSockets.open()) {
+                return sockets.listeners().stream()
+                        .map(each -> new Endpoint(protocol, each.getAddress().getHostAddress(), each.getPort()))
+                        .toList();
+            } catch (SystemCallException e) {
+                // The kernel may lack the module for sock_diag. The file has the same sockets.
+            }
+        }
+        return table(SELF, NODE_NAMESPACE, protocol).values();
     }
 
     /// @param configured the real path of the resource's program, which an upgrade may have changed
