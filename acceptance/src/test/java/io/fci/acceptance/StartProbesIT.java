@@ -3,11 +3,14 @@ package io.fci.acceptance;
 import static io.fci.acceptance.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +39,28 @@ class StartProbesIT {
             lab.onNode(node, "sh", "-c", "printf %s \"$0\" > /tmp/worker.py", WORKER).orFail();
         }
         onTarget("for i in $(seq 500); do sleep 900 > /dev/null 2>&1 < /dev/null & done");
+    }
+
+    /// The first resource stands for a shared disk, whose pid file is that of the former owner.
+    @Test
+    void aPidFileThatComesWithTheGroupDoesNotBlockItsStart() throws IOException {
+        var bystander = onTarget("sleep 901 > /dev/null 2>&1 < /dev/null & echo $!");
+        var file = Files.writeString(lab.file("forking.yaml"), """
+                name: forking
+                spec:
+                  placement: {possible_nodes: [n2]}
+                  resources:
+                    - id: disk
+                      process: {command: [/bin/sh, -c, 'echo %s > /tmp/daemon.pid'], readiness: READINESS_COMPLETED}
+                    - id: daemon
+                      depends_on: [{any_of: [disk]}]
+                      process:
+                        command: [/bin/sh, -c, 'sleep 902 & echo $! > /tmp/daemon.pid']
+                        readiness: READINESS_FORKED
+                        pid_file: /tmp/daemon.pid
+                """.formatted(bystander));
+        lab.fci("create", "-f", file.toString()).orFail();
+        assertThat(lab.fci("history", "forking").orFail().out()).doesNotContain("outside of the group");
     }
 
     /// The crash comes last, because the node stays down.

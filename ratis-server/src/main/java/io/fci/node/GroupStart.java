@@ -67,12 +67,15 @@ record GroupStart(Deed.Open open, GroupTerms terms, List<Agent> agents, StartChe
         var prepared = new ArrayList<Optional<ResourceStart>>();
         for (int i = 0; i < agents.size(); i++) {
             var step = open.starts().get(i).step();
-            if (!check.allowsQuickStart(Residents.claim(step), step.resource())) {
-                return prepared;
-            }
             try {
+                if (check.obstacle(Residents.claim(step), step.resource(), false).isPresent()) {
+                    return prepared;
+                }
                 prepared.add(agents.get(i).prepareStart());
-            } catch (AgentFailed e) {
+            } catch (AgentFailed | HandsRefused e) {
+                return prepared;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
                 return prepared;
             }
         }

@@ -42,8 +42,10 @@ import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.Remaining;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -97,7 +99,9 @@ public final class Monitor implements AutoCloseable {
     /// Only by the loop: the stops in progress that are not retries.
     private final Set<Long> firstStops = new HashSet<>();
     private volatile Function<Command.Released, CompletableFuture<Command.Released>> releasePreparation;
-    private volatile StartCheck startCheck = (_, _) -> Optional.empty();
+    /// Only by the loop: the open epochs in which a resource has stopped.
+    private final Map<GroupName, EpochKey> lastStops = new HashMap<>();
+    private volatile StartCheck startCheck = (_, _, _) -> Optional.empty();
     private volatile boolean stopping;
     /// The incarnation under which the guard is asked what runs here; 0: none.
     private volatile long taking;
@@ -469,6 +473,7 @@ public final class Monitor implements AutoCloseable {
             }
             case Deed.Start start -> start(start);
             case Deed.Stop stop -> {
+                lastStops.put(stop.step().owned().group(), stop.step().owned());
                 var agent = residents.agent(stop.step());
                 agent.allow(Duration.ofMillis(stop.allowedMillis()));
                 if (residents.beginStop(stop.step())) {
@@ -484,6 +489,7 @@ public final class Monitor implements AutoCloseable {
             }
             case Deed.Close(var number, var step) -> {
                 closing.add(number);
+                lastStops.remove(step.owned().group());
                 begin(number, step, () -> {
                     hands.close(Residents.claim(step));
                     return Result.done();
@@ -512,9 +518,10 @@ public final class Monitor implements AutoCloseable {
     private void start(Deed.Start start) {
         var step = start.step();
         var agent = residents.begin(start, now());
+        boolean again = step.attempt() > 1 || step.owned().equals(lastStops.get(step.owned().group()));
         begin(start.number(), step, () -> {
             printed.starts(step.owned().group().value(), step.resource().name().value());
-            var obstacle = startCheck.obstacle(Residents.claim(step), step.resource());
+            var obstacle = startCheck.obstacle(Residents.claim(step), step.resource(), again);
             if (obstacle.isPresent()) {
                 throw new AgentFailed(obstacle.get());
             }

@@ -9,16 +9,8 @@ import java.util.Optional;
 public interface StartCheck {
     /// Blocks for a bounded time.
     ///
+    /// @param again false for the first start of an epoch, for which clients are usually waiting
     /// @return why the start must fail; empty if it may go ahead
-    Optional<String> obstacle(GroupClaim claim, ResourceSpec resource) throws HandsRefused;
-
-    /// For a start that other resources wait behind. False also if the answer does not come soon.
-    default boolean allowsQuickStart(GroupClaim claim, ResourceSpec resource) {
-        try {
-            return obstacle(claim, resource).isEmpty();
-        } catch (HandsRefused e) {
-            // The resource's own step repeats the check and reports the refusal.
-            return false;
-        }
-    }
+    Optional<String> obstacle(GroupClaim claim, ResourceSpec resource, boolean again)
+            throws HandsRefused, InterruptedException;
 }

@@ -60,7 +60,7 @@ class MonitorTest {
 
     @Test
     void aProcessDoesNotStartBesideACopyThatTheProbesHaveMissed() {
-        station.monitor.beforeStart((_, resource) -> Optional.of("n1 runs it outside of the group")
+        station.monitor.beforeStart((_, resource, _) -> Optional.of("n1 runs it outside of the group")
                 .filter(_ -> resource.name().equals(new ResourceName("web"))));
         station.up().create();
         station.await("the start has failed", () -> reports().stream().anyMatch(each -> each.startsWith("web fail")));

@@ -44,9 +44,14 @@ record Disk(Path path, DeviceNumber number, String sequence, Optional<String> bt
         return Files.exists(number.sysfs()) && !replaced();
     }
 
-    /// Whether the mount has this disk's own number, which unlike an anonymous one outlives the mount.
+    /// Whether the mount has this disk's own number, which outlives the mount. An anonymous number does not, and
+    /// neither does that of a loop device, which the next image may get at once.
     boolean carriesDirectly(Mount mount) throws IOException {
-        return mount.device().equals(number) && isAttached();
+        return mount.device().equals(number) && isAttached() && !isLoop();
+    }
+
+    private boolean isLoop() {
+        return Files.exists(number.sysfs().resolve("loop")) || Files.exists(number.sysfs().resolve("../loop"));
     }
 
     /// Its device file, unless that has been removed.

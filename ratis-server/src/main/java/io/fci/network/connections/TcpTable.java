@@ -49,6 +49,11 @@ final class TcpTable {
         return found;
     }
 
+    /// The first list links the system calls, which would take CPU time from a service that has just failed over.
+    static void warmUp() throws IOException {
+        TcpConnections.forEach((_, _, _, _) -> {});
+    }
+
     /// Of both families: a line of names is followed by one of numbers. Empty: the kernel does not show them.
     private static List<String> counts() throws IOException {
         if (!Files.exists(SNMP)) {

@@ -64,6 +64,7 @@ public final class Telling implements AutoCloseable {
     private List<InetAddress> ipv6Hosts = List.of();
     private GroupTable seenGroups = State.EMPTY.groups();
     private long ipv6ReadAt;
+    private boolean warm;
     private long saidAt;
     private long dueAt;
     private long debounceMillis = DEBOUNCE_MILLIS;
@@ -87,6 +88,7 @@ public final class Telling implements AutoCloseable {
     }
 
     private Duration step() {
+        warmUp();
         long begin = clock.monotonicNanos();
         var state = journal.state();
         if (delay.defers(state, begin / 1_000_000)) {
@@ -104,6 +106,17 @@ public final class Telling implements AutoCloseable {
             debounceMillis = Math.clamp(Math.max(rest, held.size()), DEBOUNCE_MILLIS, PAUSE_MILLIS);
         }
         return Duration.ofNanos(dueAt - clock.monotonicNanos());
+    }
+
+    private void warmUp() {
+        if (!warm) {
+            warm = true;
+            try {
+                TcpTable.warmUp();
+            } catch (IOException e) {
+                LOG.info("This node will not be able to list its client connections: error={}", e.getMessage());
+            }
+        }
     }
 
     /// @return whether an address has come, begun to stop or left

@@ -7,6 +7,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
+import io.fci.transport.guard.Beginning;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.GuardProbes;
 import io.fci.transport.guard.HandsRefused;
@@ -40,10 +41,23 @@ final class ProcessProber {
 
     /// @return text that follows the node's name
     Optional<String> find(GroupClaim claim, Group group, ResourceSpec resource) throws HandsRefused {
-        var name = resource.name();
-        return guard.findProcess(claim, name.value(), program(resource), Stream
-                .concat(group.probes().fingerprintsOf(name).stream(), group.probes().listenersOf(name).stream())
-                .toList());
+        return guard.findProcess(claim, resource.name().value(), program(resource), identities(group, resource.name()));
+    }
+
+    /// A pid file on storage that has just been mounted is the former owner's, and names any process here.
+    Optional<String> findWithoutPidFile(GroupClaim claim, Group group, ResourceSpec resource) throws HandsRefused {
+        var program = program(resource);
+        // Without its pid file, only the directory tells a forking daemon from another instance.
+        var beginning = program.beginning() instanceof Beginning.Forked(var pidFile) && pidFile.isPresent()
+                ? new Beginning.Started()
+                : program.beginning();
+        return guard.findProcess(claim, resource.name().value(), new MainProcess(program.argv(), program.environment(),
+                program.user(), program.directory(), beginning, program.terms()), identities(group, resource.name()));
+    }
+
+    private static List<String> identities(Group group, ResourceName name) {
+        return Stream.concat(group.probes().fingerprintsOf(name).stream(), group.probes().listenersOf(name).stream())
+                .toList();
     }
 
     /// On the owner, a search that fails blocks nothing: the node has verified its own stops.

@@ -19,8 +19,9 @@ import io.fci.transport.guard.HandsRefused;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,13 +37,18 @@ import org.slf4j.LoggerFactory;
 public final class StartProbes implements StartCheck, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StartProbes.class);
     /// A search reads the program's file, whose storage may hang.
-    private static final long QUICK_TIMEOUT_MILLIS = 250;
+    private static final long TIMEOUT_MILLIS = 1_000;
+    /// The guard refuses too many at once. In a queue, the groups with the highest priority also stay first.
+    private static final int MAX_SEARCHES = 6;
+    /// A search that takes longer no longer holds up the queue.
+    private static final long SLOW_SEARCH_MILLIS = 250;
     /// The first search does most of the work for all others.
     private static final int MAX_EARLY_SEARCHES = 16;
 
     private final NodeName self;
     private final Journal journal;
     private final ProcessProber processes;
+    private final Semaphore searches = new Semaphore(MAX_SEARCHES, true);
     private final AtomicBoolean searchingEarly = new AtomicBoolean();
     private final Journal.Subscription subscription;
 
@@ -54,36 +60,41 @@ public final class StartProbes implements StartCheck, AutoCloseable {
     }
 
     @Override
-    public Optional<String> obstacle(GroupClaim claim, ResourceSpec resource) throws HandsRefused {
-        var group = watched(claim, resource);
-        return group.isEmpty()
-                ? Optional.empty()
-                : processes.findBesideOwn(claim, group.get(), resource).map(found -> self + " " + found);
+    public Optional<String> obstacle(GroupClaim claim, ResourceSpec resource, boolean again)
+            throws HandsRefused, InterruptedException {
+        var group = journal.state().group(new GroupName(claim.group()))
+                .filter(its -> ProbeResults.isWatchedOn(its, resource.name(), self)
+                        && its.spec().resources().contains(resource));
+        if (group.isEmpty()) {
+            return Optional.empty();
+        }
+        var found = again || ProbeResults.isActiveOn(group.get(), resource.name(), self)
+                ? processes.findBesideOwn(claim, group.get(), resource)
+                : findBeforeFirstStart(claim, group.get(), resource);
+        return found.map(text -> self + " " + text);
     }
 
-    @Override
-    public boolean allowsQuickStart(GroupClaim claim, ResourceSpec resource) {
-        if (watched(claim, resource).isEmpty()) {
-            return true;
-        }
-        var search = new FutureTask<>(() -> obstacle(claim, resource));
-        Thread.ofVirtual().name("probe").start(search);
+    /// The last periodic probe found nothing, so a search that hangs or fails must not keep the service down.
+    private Optional<String> findBeforeFirstStart(GroupClaim claim, Group group, ResourceSpec resource)
+            throws InterruptedException {
+        var search = new CompletableFuture<Optional<String>>();
+        searches.acquire();
+        var _ = search.copy().completeOnTimeout(Optional.empty(), SLOW_SEARCH_MILLIS, TimeUnit.MILLISECONDS)
+                .whenComplete((_, _) -> searches.release());
+        Thread.ofVirtual().name("probe").start(() -> {
+            try {
+                search.complete(processes.findWithoutPidFile(claim, group, resource));
+            } catch (HandsRefused | RuntimeException e) {
+                search.completeExceptionally(e);
+            }
+        });
         try {
-            return search.get(QUICK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).isEmpty();
+            return search.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("The process will start with a request of its own: group={} resource={} error={}", claim.group(),
-                    resource.name(), e.toString());
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
+            LOG.warn("Starting without a search for a second process: group={} resource={} error={}", claim.group(),
+                    resource.name(), e.getCause() == null ? "no answer in time" : e.getCause().getMessage());
+            return Optional.empty();
         }
-    }
-
-    private Optional<Group> watched(GroupClaim claim, ResourceSpec resource) {
-        return journal.state().group(new GroupName(claim.group()))
-                .filter(group -> ProbeResults.isWatchedOn(group, resource.name(), self)
-                        && group.spec().resources().contains(resource));
     }
 
     /// The node has missed several heartbeats. Does not block.

@@ -42,6 +42,27 @@ final class ProcessSearch {
     private final Supplier<Set<Integer>> supervised;
     private final ProcessTable table;
 
+    /// The processes that one search need not read. The owner searches too, and its server may have hundreds of workers.
+    private final class OwnProcesses implements ProcessTable.Filter {
+        private final HandsRequest.Spawn program;
+        private final Set<Integer> pids = new HashSet<>(supervised.get());
+        private boolean hasMembers;
+
+        OwnProcesses(HandsRequest.Spawn program) {
+            this.program = program;
+        }
+
+        /// Most searches meet no other candidate, and so never list the cgroups.
+        @Override
+        public boolean accepts(int pid) throws IOException {
+            if (!hasMembers && !pids.contains(pid)) {
+                pids.addAll(members(program));
+                hasMembers = true;
+            }
+            return pids.contains(pid);
+        }
+    }
+
     /// @param supervised the pids of the guard's own processes, which the search need not read
     ProcessSearch(Processes managed, Supplier<Set<Integer>> supervised, ProcessTable table) {
         this.table = table;
@@ -58,10 +79,8 @@ final class ProcessSearch {
                 return Optional.of("runs process " + pid + ", named in " + file + ", outside of the group");
             }
         }
-        // The owner searches too, and its server may have hundreds of workers.
-        var own = new HashSet<>(members(program));
-        own.addAll(supervised.get());
         table.update();
+        var own = new OwnProcesses(program);
         for (var command : CommandForms.of(program.argv())) {
             for (int pid : candidates(command, own)) {
                 if (isSameProgram(pid, command, program) && !isManaged(pid)) {
@@ -85,7 +104,7 @@ final class ProcessSearch {
         return findListener(program, fingerprints, own);
     }
 
-    private Optional<String> findListener(HandsRequest.Spawn program, List<String> fingerprints, Set<Integer> own)
+    private Optional<String> findListener(HandsRequest.Spawn program, List<String> fingerprints, OwnProcesses own)
             throws IOException {
         var search = new ListenerSearch();
         if (!search.anyInUse(fingerprints)) {
@@ -176,7 +195,7 @@ final class ProcessSearch {
         }
     }
 
-    private List<Integer> candidates(List<String> command, Set<Integer> own) throws IOException {
+    private List<Integer> candidates(List<String> command, OwnProcesses own) throws IOException {
         var wanted = command.stream().map(ProcessSearch::bytes).toList();
         var pids = new ArrayList<Integer>();
         for (var executable : CommandForms.executables(command.getFirst())) {

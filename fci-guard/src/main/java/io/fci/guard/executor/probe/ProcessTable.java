@@ -19,7 +19,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
@@ -58,7 +57,6 @@ final class ProcessTable implements AutoCloseable {
     private volatile long updatesBegun;
     private long lastCompleteUpdate;
 
-    /// Must depend only on what a process changes by running, such as its command line.
     interface Filter {
         boolean accepts(int pid) throws IOException;
     }
@@ -133,8 +131,10 @@ final class ProcessTable implements AutoCloseable {
     /// rejected, until that process has run.
     ///
     /// @param name of the processes to consider; empty for all
+    /// @param skipped runs under the lock, and is not remembered
     /// @param query equal only for filters that give the same answers
-    List<Integer> select(Optional<String> name, Set<Integer> skipped, String query, Filter filter) throws IOException {
+    /// @param filter must depend only on what a process changes by running, such as its command line
+    List<Integer> select(Optional<String> name, Filter skipped, String query, Filter filter) throws IOException {
         var key = CommandFingerprint.digest(query.getBytes(StandardCharsets.UTF_8));
         var open = new ArrayList<Entry>();
         int number;
@@ -173,7 +173,7 @@ final class ProcessTable implements AutoCloseable {
     List<Integer> onePerMountView(IntFunction<String> view) throws IOException {
         var seen = new HashSet<String>();
         var pids = new ArrayList<Integer>();
-        for (var entry : current(Optional.empty(), Set.of())) {
+        for (var entry : current(Optional.empty(), _ -> false)) {
             if (entry.mountView.isEmpty()) {
                 entry.mountView = view.apply(entry.pid).intern();
             }
@@ -185,13 +185,13 @@ final class ProcessTable implements AutoCloseable {
     }
 
     /// Events do not cover a process's title, directory, sockets or namespaces, so its clock has to.
-    private synchronized List<Entry> current(Optional<String> name, Set<Integer> skipped) throws IOException {
+    private synchronized List<Entry> current(Optional<String> name, Filter skipped) throws IOException {
         var wanted = name.orElse("");
         boolean all = name.isEmpty();
         var found = new ArrayList<Entry>();
         for (int i = 0; i < entries.size(); i++) {
             var entry = entries.get(i);
-            if ((all || entry.name.equals(wanted)) && !skipped.contains(entry.pid)) {
+            if ((all || entry.name.equals(wanted)) && !skipped.accepts(entry.pid)) {
                 if (lastUpdateScanned || isUnchanged(entry)) {
                     found.add(entry);
                 } else if (reread(entry.pid)) {
@@ -317,6 +317,11 @@ final class ProcessTable implements AutoCloseable {
             return Optional.empty();
         }
         try (var in = new FileInputStream(new File(directory, "comm"))) {
+            // A thread may have reused the pid of an event. It has no process clock, but a hidden directory.
+            if (cpuNanos == 0 && !Files.readString(directory.toPath().resolve("status"), StandardCharsets.ISO_8859_1)
+                    .contains("\nTgid:\t" + pid + "\n")) {
+                return Optional.empty();
+            }
             int length = Math.max(0, in.read(nameBuffer) - 1);
             return Optional.of(
                     new Entry(pid, cpuNanos, new String(nameBuffer, 0, length, StandardCharsets.ISO_8859_1).intern()));

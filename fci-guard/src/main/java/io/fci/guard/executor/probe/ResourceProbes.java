@@ -37,8 +37,8 @@ import java.util.stream.Collectors;
 public final class ResourceProbes {
     /// Gives probe programs a cgroup that no stop action of a real epoch uses.
     private static final long PROBE_EPOCH = Long.MAX_VALUE;
-    /// As many as the daemon runs: its rounds, and the probes before a release.
-    private static final int MAX_CONCURRENT = 40;
+    /// As many as the daemon runs: its rounds, and the probes before a release or a start.
+    private static final int MAX_CONCURRENT = 48;
     /// Processes that hang on dead storage cannot be killed, and a repeated probe must not pile them up.
     private static final int MAX_UNFINISHED_RUNS = 32;
     private static final int REMOVE_DELAY_MILLIS = 200;
@@ -112,10 +112,8 @@ public final class ResourceProbes {
                     () -> Optional.of(String.join("\n", new UnitPlanner(Path.of("/"), claimed).services(unit)))));
             case ProbeRequest.PlanUnit(var unit, var claimed) -> reply.accept(bounded(request, unit,
                     () -> Optional.of(String.join("\n", new UnitPlanner(Path.of("/"), claimed).plan(unit)))));
-            case ProbeRequest.FindProcess(var program, var fingerprints) -> reply.accept(demo
-                    ? said(Optional.empty())
-                    : bounded(List.of(program.claim().group(), program.resource(), program.argv(), fingerprints),
-                            program.argv().getFirst(), () -> withTable(() -> processes.find(program, fingerprints))));
+            case ProbeRequest.FindProcess(var program, var fingerprints) ->
+                reply.accept(demo ? said(Optional.empty()) : findProcess(program, fingerprints));
             case ProbeRequest.IdentifyProcess(var program) -> reply.accept(demo
                     ? said(Optional.empty())
                     : bounded(request, program.argv().getFirst(), () -> processes.identify(program)));
@@ -130,6 +128,19 @@ public final class ResourceProbes {
             case ProbeRequest.Ping(var literal, var limitMillis) -> reply.accept(said(ping(literal, limitMillis)));
             case ProbeRequest.Run(var command) -> run(command, reply);
         }
+    }
+
+    private HandsAnswer findProcess(HandsRequest.Spawn program, List<String> fingerprints)
+            throws IOException, RefusedException {
+        var key = List.of(program.claim().group(), program.resource(), program.argv(), fingerprints);
+        var searched = new AtomicBoolean();
+        Search search = () -> {
+            searched.set(true);
+            return withTable(() -> processes.find(program, fingerprints));
+        };
+        var answer = bounded(key, program.argv().getFirst(), search);
+        // A search that was already running misses a process that has started since it began.
+        return searched.get() ? answer : bounded(key, program.argv().getFirst(), search);
     }
 
     private List<Integer> onePerMountView() throws IOException {

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -127,7 +126,7 @@ class ProcessTableTest {
     void aFailedFilterRejectsNothing() throws IOException {
         var process = shell(program);
         table.update();
-        assertThatThrownBy(() -> table.select(Optional.of(name), Set.of(), "query", _ -> {
+        assertThatThrownBy(() -> table.select(Optional.of(name), _ -> false, "query", _ -> {
             throw new IOException("unknown");
         })).hasMessage("unknown");
         assertThat(askedBy("query")).containsExactly(pid(process));
@@ -139,7 +138,7 @@ class ProcessTableTest {
         table.update();
         var asked = new ArrayList<Integer>();
         for (int i = 0; i < 2_100; i++) {
-            table.select(Optional.of(name), Set.of(), "query " + i, pid -> !asked.add(pid));
+            table.select(Optional.of(name), _ -> false, "query " + i, pid -> !asked.add(pid));
         }
         assertThat(asked).hasSize(2_100).containsOnly(pid(process));
     }
@@ -157,14 +156,14 @@ class ProcessTableTest {
 
     private List<Integer> named() throws IOException {
         table.update();
-        return table.select(Optional.of(name), Set.of(), "any", _ -> true);
+        return table.select(Optional.of(name), _ -> false, "any", _ -> true);
     }
 
     /// The processes about which a filter that rejects all is asked.
     private List<Integer> askedBy(String query) throws IOException {
         var asked = new ArrayList<Integer>();
         table.update();
-        assertThat(table.select(Optional.of(name), Set.of(), query, pid -> !asked.add(pid))).isEmpty();
+        assertThat(table.select(Optional.of(name), _ -> false, query, pid -> !asked.add(pid))).isEmpty();
         return asked;
     }
 
