@@ -51,12 +51,15 @@ class StartProbesIT {
                   placement: {possible_nodes: [n2]}
                   resources:
                     - id: disk
-                      process: {command: [/bin/sh, -c, 'echo %s > /tmp/daemon.pid'], readiness: READINESS_COMPLETED}
+                      process:
+                        command: [/bin/sh, -c, 'echo %s > /tmp/daemon.pid']
+                        stop_command: [/bin/rm, -f, /tmp/daemon.pid]
+                        remain_after_exit: true
                     - id: daemon
                       depends_on: [{any_of: [disk]}]
                       process:
                         command: [/bin/sh, -c, 'sleep 902 & echo $! > /tmp/daemon.pid']
-                        readiness: READINESS_FORKED
+                        forking: true
                         pid_file: /tmp/daemon.pid
                 """.formatted(bystander));
         lab.fci("create", "-f", file.toString()).orFail();

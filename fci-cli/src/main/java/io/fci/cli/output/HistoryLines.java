@@ -117,7 +117,8 @@ public final class HistoryLines {
         return Words.of(operation.getKind()) + " " + operation.getTargetsList().stream().map(ShortNames::of)
                 .collect(Collectors.joining(",")) + route + because(operation) + " " + Words.of(operation.getState())
                 + (operation.hasOutage() ? ", outage " + DurationText.exact(operation.getOutage()) : "")
-                + (steps.isEmpty() ? "" : ": " + steps);
+                + (steps.isEmpty() ? "" : ": " + steps)
+                + StepLines.timeBetweenSteps(operation).map(time -> "; between steps " + time).orElse("");
     }
 
     /// Events say why, but there may be no room for them any more.

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /// The lines for the steps of one operation, as they arrive.
@@ -57,6 +58,21 @@ public final class StepLines {
             reconcile(millis(operation.getOutage()), rows);
         }
         return rows.stream().map(this::line).toList();
+    }
+
+    /// The time from the first step to the last in which none ran, such as commits. Empty if it rounds to zero.
+    static Optional<String> timeBetweenSteps(Operation operation) {
+        long total = 0;
+        long coveredUntil = Long.MIN_VALUE;
+        for (var step : operation.getStepsList().stream().filter(Step::hasStartTime)
+                .sorted(Comparator.comparing(each -> HistoryLines.instant(each.getStartTime()))).toList()) {
+            long start = HistoryLines.instant(step.getStartTime()).toEpochMilli();
+            if (coveredUntil != Long.MIN_VALUE && start > coveredUntil) {
+                total += start - coveredUntil;
+            }
+            coveredUntil = Math.max(coveredUntil, start + millis(step.getElapsed()));
+        }
+        return Optional.of(hundredths(total)).filter(count -> count > 0).map(DurationText::hundredths);
     }
 
     private void addToTimeline(Operation operation, Step step, List<Row> rows) {

@@ -37,6 +37,16 @@ class StepLinesTest {
     }
 
     @Test
+    void theHistoryAddsUpTheTimeBetweenSteps() {
+        var failover = Operation.newBuilder().addSteps(step(Step.Action.ACTION_DETECT, "n1", "n1", -610, 610))
+                .addSteps(step(Step.Action.ACTION_ASSIGN, "epoch 7", "n2", 0, 0));
+        assertThat(StepLines.timeBetweenSteps(failover.build())).isEmpty();
+        failover.addSteps(step(Step.Action.ACTION_START, "ip", "n2", 90, 10))
+                .addSteps(step(Step.Action.ACTION_START, "web", "n2", 70, 100));
+        assertThat(StepLines.timeBetweenSteps(failover.build())).contains("0.07s");
+    }
+
+    @Test
     void theTimeBeforeTheOutageIsDeducted() {
         assertThat(lines(300, step(Step.Action.ACTION_STOP, "db", "n1", 2_000, 300))).containsExactly(
                 "  wait        before stop       n1        2.00s",
