@@ -66,6 +66,13 @@ public interface Addresses extends HostAddresses {
     /// do that.
     void endConnections(InetAddress address) throws IOException;
 
+    /// Ends some of the sockets of an address that this machine no longer has in any way.
+    ///
+    /// @return whether more may be left
+    default boolean endLeftoverConnections(InetAddress address) throws IOException {
+        return false;
+    }
+
     /// Sends peers of connections that are over what makes them find that out, and lets peers without a port know
     /// where the address is, if they are on the link.
     ///

@@ -170,6 +170,11 @@ final class KernelAddresses implements Addresses {
         StaleConnections.end(address);
     }
 
+    @Override
+    public boolean endLeftoverConnections(InetAddress address) throws IOException {
+        return here.of(address).isEmpty() && StaleConnections.endLeftovers(address, () -> here.of(address).isEmpty());
+    }
+
     /// Some machines learn nothing from announcements. Routers are among those that are known, where clients are beyond them.
     private void introduce(InetAddress address, List<Peer> peers, Authorizer authorizer)
             throws IOException, RefusedException {

@@ -18,6 +18,8 @@ final class StaleConnections {
     /// The release of the address waits for these, at real-time priority. The next owner resets the other clients.
     private static final int MAX_ENDED = 2_000;
 
+    private static final int LEFTOVER_BATCH = 500;
+
     private StaleConnections() {}
 
     /// On the machine that the address leaves.
@@ -37,6 +39,21 @@ final class StaleConnections {
             if (e.errno() != SystemCallException.EOPNOTSUPP) {
                 throw e;
             }
+        }
+    }
+
+    /// On the machine that the address has left. If it returned, a socket that is left would answer the tickle of a later
+    /// connection from the same client port, which would then get no reset.
+    ///
+    /// @return whether more may be left
+    static boolean endLeftovers(InetAddress address, TcpSockets.Condition absent) throws IOException {
+        try (var sockets = TcpSockets.open()) {
+            return sockets.destroyLeftovers(address, LEFTOVER_BATCH, absent) > 0;
+        } catch (SystemCallException e) {
+            if (e.errno() != SystemCallException.EOPNOTSUPP) {
+                throw e;
+            }
+            return false;
         }
     }
 

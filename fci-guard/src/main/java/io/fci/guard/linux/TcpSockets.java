@@ -1,5 +1,6 @@
 package io.fci.guard.linux;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,6 +26,7 @@ public final class TcpSockets implements AutoCloseable {
     private static final byte LOCAL_ADDRESS_IS = 7;
     /// Every state but LISTEN, TIME_WAIT and CLOSE: what has a peer that may wait for it.
     private static final int WITH_A_PEER = ((1 << 12) - 1) & ~(1 << 10 | 1 << 6 | 1 << 7 | 1);
+    private static final int TIME_WAIT = 1 << 6;
     private static final int LISTENING = 1 << 10;
     /// INET_DIAG_SKV6ONLY, among the attributes that follow the two headers.
     private static final int IPV6_ONLY = 11;
@@ -52,8 +54,26 @@ public final class TcpSockets implements AutoCloseable {
     ///
     /// @return how many it has ended
     public int destroy(InetAddress address, int max) throws SystemCallException {
+        return destroy(address, of(address, WITH_A_PEER, max));
+    }
+
+    /// Like [#destroy], for an address that has left this machine, and also in TIME_WAIT. Before Linux 6.1, that state
+    /// causes EOPNOTSUPP, so it comes last.
+    ///
+    /// @param absent asked after the listing, so that no connection to an address that has returned is ended
+    public int destroyLeftovers(InetAddress address, int max, Condition absent) throws IOException {
+        var found = of(address, WITH_A_PEER, max);
+        found = found.isEmpty() ? of(address, TIME_WAIT, max) : found;
+        return !found.isEmpty() && absent.holds() ? destroy(address, found) : 0;
+    }
+
+    public interface Condition {
+        boolean holds() throws IOException;
+    }
+
+    private int destroy(InetAddress address, List<Identity> identities) throws SystemCallException {
         int destroyed = 0;
-        for (var identity : of(address, max)) {
+        for (var identity : identities) {
             netlink.begin(DESTROY, Netlink.REQUEST_ACK).put(identity.family()).put((byte) TCP).putShort((short) 0)
                     .putInt(WITH_A_PEER).put(identity.id());
             try {
@@ -71,10 +91,10 @@ public final class TcpSockets implements AutoCloseable {
 
     /// Of both families at once: the kernel looks through its table of all connections for each dump, for some milliseconds on a
     /// machine with much memory, while the clients wait for the end of this.
-    private static List<Identity> of(InetAddress address, int max) throws SystemCallException {
+    private static List<Identity> of(InetAddress address, int states, int max) throws SystemCallException {
         var found = new ArrayList<Identity>();
         try (var listing = Netlink.openConfined(SOCK_DIAG)) {
-            listing.scan("reading the connections of this machine", OF_ANY_FAMILY, requestFor(address),
+            listing.scan("reading the connections of this machine", OF_ANY_FAMILY, requestFor(address, states),
                     (message, at) -> {
                         if (found.size() < max) {
                             byte[] id = new byte[ID_LENGTH];
@@ -94,8 +114,8 @@ public final class TcpSockets implements AutoCloseable {
 
     /// The kernel filters, so that the connections of other addresses cost the real-time guard little. An IPv4
     /// condition also matches the mapped addresses of dual-stack sockets. A jump past the program's end rejects.
-    private static byte[] requestFor(InetAddress address) {
-        byte[] request = request(WITH_A_PEER);
+    private static byte[] requestFor(InetAddress address, int states) {
+        byte[] request = request(states);
         byte[] raw = address.getAddress();
         int length = 12 + raw.length;
         return ByteBuffer.allocate(request.length + 4 + length).order(ByteOrder.nativeOrder()).put(request)

@@ -55,6 +55,18 @@ class TcpSocketsTest {
     }
 
     @Test
+    void leftoversAreEndedOnlyWhileTheAddressIsAbsent() throws IOException {
+        assumeTrue(Self.root(), "needs root");
+        var address = InetAddress.ofLiteral("127.99.0.9");
+        try (var pair = Pair.on("127.99.0.9"); var sockets = TcpSockets.open()) {
+            pair.server().shutdownOutput();
+            assertThat(sockets.destroyLeftovers(address, 10, () -> false)).isZero();
+            assertThat(sockets.destroyLeftovers(address, 10, () -> true)).isOne();
+            assertThat(sockets.destroyLeftovers(address, 10, () -> true)).isZero();
+        }
+    }
+
+    @Test
     void listenersAreListedWithoutTheirConnections() throws IOException {
         try (var pair = Pair.on("127.99.0.8");
                 var dualStack = new ServerSocket(0, 1, InetAddress.ofLiteral("127.99.0.8"));

@@ -23,6 +23,9 @@ import java.util.function.Predicate;
 /// Adds, announces and removes addresses of resources. Called by several threads at a time.
 public final class AddressControl {
     private static final int PROBE_MILLIS = 50;
+    /// By then a move has ended.
+    private static final long LEFTOVER_DELAY_MILLIS = 1_000;
+    private static final long LEFTOVER_PAUSE_MILLIS = 25;
     private static final int KEPT_AT_ONCE = 50;
     /// Every half a minute the network is told again in any case.
     private static final long LONGEST_PAUSE_MILLIS = 30_000;
@@ -248,12 +251,25 @@ public final class AddressControl {
 
     public void remove(OpenEpoch open, HandsRequest.RemoveAddress request, Authorizer authorizer)
             throws IOException, RefusedException {
-        if (request.reset() && open.hasAddress(request.resource(), request.address())) {
+        boolean resets = request.reset() && open.hasAddress(request.resource(), request.address());
+        if (resets) {
             endConnections(request.address(), authorizer);
         }
         synchronized (addresses) {
             authorizer.perform(() -> stops.removeAddresses(open, request.resource()));
         }
+        if (resets) {
+            endLeftovers(request.address(), LEFTOVER_DELAY_MILLIS);
+        }
+    }
+
+    /// Needs no lease, because it only removes sockets that can no longer serve.
+    private void endLeftovers(InetAddress address, long delayMillis) {
+        chores.afterStarts(delayMillis, "closing the remaining sockets of " + address.getHostAddress(), () -> {
+            if (addresses.endLeftoverConnections(address)) {
+                endLeftovers(address, LEFTOVER_PAUSE_MILLIS);
+            }
+        });
     }
 
     /// Not under the lock: a machine with very many connections takes its time to list them, and a teardown must not wait for
