@@ -34,9 +34,7 @@ import org.slf4j.LoggerFactory;
 /// never waits for a node.
 public final class Telling implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Telling.class);
-    private static final long PAUSE_MILLIS = 500;
-    /// A stall during one reading must not leave the report outdated for ten times as long.
-    private static final long MAX_PAUSE_MILLIS = 3_000;
+    private static final long PAUSE_MILLIS = ListingInterval.MIN_MILLIS;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
     /// A move or a new incarnation is reported after this delay, which keeps the work out of the move itself.
     private static final long DEBOUNCE_MILLIS = 50;
@@ -56,6 +54,7 @@ public final class Telling implements AutoCloseable {
     private final Neighbourhood neighbours;
     private final ClientReport report = new ClientReport();
     private final Map<NodeName, UpdateSender> senders = new ConcurrentHashMap<>();
+    private final ListingInterval interval = new ListingInterval();
     private final BackgroundDelay delay = new BackgroundDelay();
     private final BackgroundTask task;
     private Map<InetAddress, Sample> connections = Map.of();
@@ -67,6 +66,7 @@ public final class Telling implements AutoCloseable {
     private boolean warm;
     private long saidAt;
     private long dueAt;
+    private long retryAt;
     private long debounceMillis = DEBOUNCE_MILLIS;
     private Optional<String> failure = Optional.empty();
 
@@ -83,6 +83,7 @@ public final class Telling implements AutoCloseable {
         this.neighbours = new Neighbourhood(Path.of("/proc/net"));
         this.saidAt = clock.monotonicNanos();
         this.dueAt = saidAt;
+        this.retryAt = saidAt;
         this.task = new BackgroundTask("clients", fatal).onPlatformThread().wakeOn(journal.changes(_ -> true))
                 .debounced(() -> Duration.ofMillis(debounceMillis)).start(Duration.ZERO, this::step);
     }
@@ -100,12 +101,16 @@ public final class Telling implements AutoCloseable {
             look(state, moved);
             resets.prune((node, address) -> isOutdated(state, node, address));
             warnings.update(report.partialGroups(), resets.partialGroups(), failure, begin);
-            // Listing very many connections is slow: spend at most a tenth of a CPU on it.
-            long rest = 10 * (clock.monotonicNanos() - begin) / 1_000_000;
-            dueAt = clock.monotonicNanos() + Math.clamp(rest, PAUSE_MILLIS, MAX_PAUSE_MILLIS) * 1_000_000;
-            debounceMillis = Math.clamp(Math.max(rest, held.size()), DEBOUNCE_MILLIS, PAUSE_MILLIS);
+            long elapsedMillis = (clock.monotonicNanos() - begin) / 1_000_000;
+            long count = connections.values().stream().mapToLong(Sample::total).sum();
+            dueAt = clock.monotonicNanos() + interval.next(elapsedMillis, count) * 1_000_000;
+            debounceMillis = Math.clamp(Math.max(10 * elapsedMillis, held.size()), DEBOUNCE_MILLIS, PAUSE_MILLIS);
+        } else if (begin - retryAt >= 0) {
+            // A request that has timed out need not wait for the next list.
+            retryAt = begin + PAUSE_MILLIS * 1_000_000;
+            senders.values().stream().filter(UpdateSender::missed).forEach(UpdateSender::send);
         }
-        return Duration.ofNanos(dueAt - clock.monotonicNanos());
+        return Duration.ofNanos(Math.min(dueAt - clock.monotonicNanos(), PAUSE_MILLIS * 1_000_000));
     }
 
     private void warmUp() {
