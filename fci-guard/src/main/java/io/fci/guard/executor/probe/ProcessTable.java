@@ -38,6 +38,8 @@ final class ProcessTable implements AutoCloseable {
     private static final int MAX_REJECTION_BYTES = 1_024 * 1_024;
     /// Each takes about 128 bytes.
     private static final int MAX_QUERIES = 2_048;
+    /// Reading this many takes a few milliseconds.
+    private static final int MAX_UNREAD_PIDS = 100;
     private static final int NAME_BYTES = 64;
     private static final long[] NO_REJECTIONS = {};
 
@@ -54,6 +56,7 @@ final class ProcessTable implements AutoCloseable {
     private boolean clocksAreCurrent;
     private boolean lastUpdateScanned;
     private long scannedAt;
+    private int newestPidAtCatchUp;
     private volatile long updatesBegun;
     private long lastCompleteUpdate;
 
@@ -104,6 +107,23 @@ final class ProcessTable implements AutoCloseable {
         synchronized (this) {
             if (lastCompleteUpdate <= earlier) {
                 update(false);
+            }
+        }
+    }
+
+    /// Updates the table if many processes have started since the last time, so that no probe has to read them all.
+    /// Otherwise it costs one small file.
+    synchronized void catchUp() throws IOException {
+        if (updatesBegun == 0) {
+            return;
+        }
+        var load = Files.readString(Path.of("/proc/loadavg")).strip();
+        int newestPid = Integer.parseInt(load.substring(load.lastIndexOf(' ') + 1));
+        if (Math.abs(newestPid - newestPidAtCatchUp) >= MAX_UNREAD_PIDS) {
+            newestPidAtCatchUp = newestPid;
+            update(false);
+            if (needsMaintenance()) {
+                maintain();
             }
         }
     }

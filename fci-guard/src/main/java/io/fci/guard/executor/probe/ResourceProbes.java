@@ -15,6 +15,7 @@ import io.fci.guard.host.UnitPlanner;
 import io.fci.guard.linux.IcmpEcho;
 import io.fci.guard.linux.Link;
 import io.fci.guard.linux.RouteNetlink;
+import io.fci.guard.log.Level;
 import io.fci.guard.log.Log;
 import io.fci.guard.mount.MountProbe;
 import io.fci.guard.protocol.HandsAnswer;
@@ -46,6 +47,7 @@ public final class ResourceProbes {
     private static final int MAX_LISTENERS = 8;
     /// By then the start that a probe belongs to has begun.
     private static final int MAINTENANCE_DELAY_MILLIS = 500;
+    private static final int CATCH_UP_MILLIS = 1_000;
     private static final int LOOPBACK_INDEX = 1;
     private static final String FOUND = "found";
 
@@ -75,6 +77,14 @@ public final class ResourceProbes {
         this.table = new ProcessTable(log);
         this.processes = new ProcessSearch(machine.processes(), reaper::pids, table);
         chores.after(0, "ending the probes of the previous guard", this::endLeftovers);
+        chores.every(CATCH_UP_MILLIS, "process table", () -> {
+            try {
+                table.catchUp();
+            } catch (IOException e) {
+                // The next probe meets the same error, and reports it.
+                log.write(Level.DEBUG, "Cannot update the table of processes", "error", e.getMessage());
+            }
+        });
     }
 
     /// No timeout ends them any more, and their cgroups would collide with those of later runs.

@@ -74,6 +74,15 @@ class ProcessTableTest {
     }
 
     @Test
+    void aBurstOfProcessesIsReadBeforeAnyProbe() throws IOException {
+        var process = shell("/bin/sh");
+        table.catchUp();
+        run(process, "i=0; while [ $((i += 1)) -lt 200 ]; do (:); done; exec " + program + " -c 'echo; read -r _'");
+        table.catchUp();
+        assertThat(table.select(Optional.of(name), _ -> false, "any", _ -> true)).containsExactly(pid(process));
+    }
+
+    @Test
     void anOldProcessIsFoundAfterAnExec() throws IOException {
         var process = shell("/bin/sh");
         assertThat(named()).isEmpty();
