@@ -31,6 +31,8 @@ public final class ClientResets implements AutoCloseable {
     /// The other connections wait, so that their packets do not compete with the start of the service.
     private static final long START_DELAY_NANOS = Duration.ofMillis(250).toNanos();
 
+    private static final boolean SINGLE_CPU = Runtime.getRuntime().availableProcessors() == 1;
+
     private final Clock clock;
     private final BackgroundTask task;
     // Guarded by this.
@@ -152,9 +154,10 @@ public final class ClientResets implements AutoCloseable {
                 }
             }
         }
-        // On a machine that is too slow for the rate, the guard still leaves the CPU to others between two batches.
+        // On a machine that is too slow for the rate, the guard must not take the only CPU from the service.
         long interval = batch.peers().size() * 1_000_000_000L / PACKETS_PER_SECOND;
-        nextBatchNanos = begin + Math.max(interval, clock.monotonicNanos() - begin + interval / 4);
+        long pause = SINGLE_CPU ? interval : 0;
+        nextBatchNanos = begin + Math.max(interval, clock.monotonicNanos() - begin + pause);
     }
 
     private synchronized Duration pause() {
