@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,6 +88,35 @@ final class ListenerSearch {
             }
         }
         return false;
+    }
+
+    /// Whether these processes hold every socket that could match, as the resource's own do on its owner. A second copy
+    /// would have a socket of its own, even with `SO_REUSEPORT`.
+    boolean allHeldBy(List<Integer> members, List<String> fingerprints) throws IOException {
+        if (members.isEmpty()) {
+            return false;
+        }
+        var held = new HashSet<String>();
+        for (int pid : members.stream().sorted().limit(MAX_PROCESSES).toList()) {
+            try {
+                held.addAll(sockets(PROC.resolve(Integer.toString(pid))));
+            } catch (IOException | UncheckedIOException e) {
+                requireExited(pid, e);
+            }
+        }
+        for (var protocol : PROTOCOLS) {
+            var wanted = fingerprints.stream().filter(each -> each.startsWith(protocol + ":")).toList();
+            if (wanted.stream().anyMatch(each -> !each.startsWith(protocol + ":" + NODE_NAMESPACE))) {
+                return false;
+            }
+            if (!wanted.isEmpty() && table(SELF, NODE_NAMESPACE, protocol).entrySet().stream()
+                    .filter(socket -> !held.contains(socket.getKey()))
+                    .map(socket -> new Listener(NODE_NAMESPACE, socket.getValue(), "").socket())
+                    .anyMatch(socket -> wanted.stream().anyMatch(each -> each.startsWith(socket)))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Each start waits for this, and reading `/proc/net/tcp` takes milliseconds even without connections.

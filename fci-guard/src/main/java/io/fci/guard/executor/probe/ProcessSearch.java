@@ -107,7 +107,7 @@ final class ProcessSearch {
     private Optional<String> findListener(HandsRequest.Spawn program, List<String> fingerprints, OwnProcesses own)
             throws IOException {
         var search = new ListenerSearch();
-        if (!search.anyInUse(fingerprints)) {
+        if (!search.anyInUse(fingerprints) || search.allHeldBy(members(program), fingerprints)) {
             return Optional.empty();
         }
         var configured = new File(program.argv().getFirst()).getCanonicalPath();

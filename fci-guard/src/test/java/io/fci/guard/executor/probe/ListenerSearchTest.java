@@ -52,8 +52,10 @@ class ListenerSearchTest {
         var own = start(program, protocol, "127.0.0.1", "0");
         var known = identify(own);
         assertThat(new ListenerSearch().anyInUse(known)).isTrue();
+        assertThat(new ListenerSearch().allHeldBy(List.of(own.pid()), known)).isTrue();
         assertThat(match(start(program, protocol, "127.0.0.1", own.port()), known))
                 .contains(program + " on " + protocol + " 127.0.0.1 port " + own.port());
+        assertThat(new ListenerSearch().allHeldBy(List.of(own.pid()), known)).as("beside a second socket").isFalse();
         assertThat(match(start(program, protocol, "127.0.0.2", own.port()), known)).as("another address").isEmpty();
         assertThat(match(start(program, protocol, "127.0.0.1", "0"), known)).as("another port").isEmpty();
         assertThat(match(start(install("other"), protocol, "127.0.0.1", own.port()), known)).as("another program")
