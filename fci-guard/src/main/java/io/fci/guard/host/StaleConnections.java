@@ -42,8 +42,8 @@ final class StaleConnections {
         }
     }
 
-    /// On the machine that the address has left. If it returned, a socket that is left would answer the tickle of a later
-    /// connection from the same client port, which would then get no reset.
+    /// On the machine that the address has left. If it returned, a socket that is left would answer the tickle of a
+    /// later connection from the same client port, which would then get no reset.
     ///
     /// @return whether more may be left
     static boolean endLeftovers(InetAddress address, TcpSockets.Condition absent) throws IOException {

@@ -42,7 +42,7 @@ final class ProcessSearch {
     private final Supplier<Set<Integer>> supervised;
     private final ProcessTable table;
 
-    /// The processes that one search need not read. The owner searches too, and its server may have hundreds of workers.
+    /// The processes that one search need not read. On the owner, a server may have hundreds of workers.
     private final class OwnProcesses implements ProcessTable.Filter {
         private final HandsRequest.Spawn program;
         private final Set<Integer> pids = new HashSet<>(supervised.get());

@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
 /// under way to it, a snapshot perhaps, must arrive. Else the connection is replaced, again and again until the peer is there.
 /// So that nobody waits for the next time, a peer whose machine took no connections and now takes one gets its new one at once.
 ///
-/// A peer whose address or network path changes gets a new connection at once. A follower also checks its connections to
-/// the other followers every few seconds, so that an election need not wait for a handshake.
+/// A peer whose address or network path changes gets a new connection at once. A follower also checks its connections
+/// to the other followers every few seconds, so that an election need not wait for a handshake.
 ///
 /// Called by one thread; never blocks.
 public final class Reconnecting implements Runnable {

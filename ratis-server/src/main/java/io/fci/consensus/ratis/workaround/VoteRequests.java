@@ -49,6 +49,7 @@ final class VoteRequests {
     RequestVoteReplyProto send(RaftServer.Division division, RequestVoteRequestProto request, RaftServerRpc transport)
             throws IOException {
         var peer = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+        boolean campaigning = division.getInfo().isCandidate();
         var call = new FutureTask<>(() -> sendWithRetry(division, peer, request, transport));
         Thread.ofVirtual().name("raft-vote-" + peer).start(call);
         try {
@@ -56,7 +57,10 @@ final class VoteRequests {
                 try {
                     return call.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (TimeoutException e) {
-                    requireWanted(division, peer, waitedMillis);
+                    if (campaigning && !division.getInfo().isCandidate()) {
+                        throw new IOException("this node is no longer a candidate");
+                    }
+                    requireUnsuspected(peer, waitedMillis);
                 }
             }
         } catch (ExecutionException e) {
@@ -69,10 +73,7 @@ final class VoteRequests {
         }
     }
 
-    private void requireWanted(RaftServer.Division division, RaftPeerId peer, long waitedMillis) throws IOException {
-        if (!division.getInfo().isCandidate()) {
-            throw new IOException("this node is no longer a candidate");
-        }
+    private void requireUnsuspected(RaftPeerId peer, long waitedMillis) throws IOException {
         for (var suspicion : suspicions) {
             if (suspicion.peer().equals(peer) && waitedMillis >= suspicion.timeout().toMillis()) {
                 throw new IOException(peer + " sends no heartbeats and did not answer within " + waitedMillis + " ms");
