@@ -39,7 +39,7 @@ class AuthorizationRuleTest {
             "listen", "extensionMillis", "clock", "warmUp");
     private static final Set<String> STOPS = Set.of("kill", "killAll", "interrupt", "endExamination", "remove",
             "removeAll", "removeMarked", "close", "end", "freeze", "killUngrouped", "killSpawnedWhileFrozen",
-            "forgetAddresses", "forgetSourceRoutes", "setServiceRecorded", "freezeAdopted");
+            "forgetAddresses", "forgetSourceRoutes", "setServiceRecorded", "freezeAdopted", "endLeftoverConnections");
     /// These take the authorizer along, and use it for each route or packet.
     private static final Set<String> DELEGATES = Set.of("setRoutes", "restoreSourceRoutes", "tickle");
 
