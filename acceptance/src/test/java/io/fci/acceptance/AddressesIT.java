@@ -119,7 +119,7 @@ class AddressesIT {
         var ipv6 = "fd77::67";
         var script = lab.bring("subscribers.py").toString();
         lab.fci("create", "broker", "--ip", ipv4 + "/24", "--ip", marker + "/24", "--ip", ipv6 + "/64", "--process",
-                Tool.python() + " " + script + " serve " + HELD).orFail();
+                String.join(" ", Tool.python(), script, "serve", "" + HELD, ipv4, marker, ipv6)).orFail();
         var owner = lab.online("broker").owner();
         // Waits until the server listens.
         reader(ipv4).close();
