@@ -32,6 +32,8 @@ class WireTest {
     /// Two machines on one cable, of which the other one is played by this one.
     static final class InNamespace {
         private static final int MANY = 50;
+        /// For a question that the test ends, however long a busy machine takes until all threads have asked.
+        private static final int UNTIL_ANSWERED_MILLIS = 120_000;
 
         private final Link link;
         private final Link other;
@@ -42,6 +44,15 @@ class WireTest {
             Shell.run("ip", "link", "set", "there", "up");
             this.link = link("here");
             this.other = link("there");
+            awaitOperational();
+        }
+
+        /// The kernel activates a link in the background, and drops its frames until then.
+        private static void awaitOperational() throws Exception {
+            for (var name : List.of("here", "there")) {
+                Deadline.until(name + " is up", 10_000,
+                        () -> Shell.run("ip", "link", "show", name).contains("state UP"));
+            }
         }
 
         private static Link link(String name) throws SystemCallException {
@@ -66,7 +77,8 @@ class WireTest {
         /// Somebody claims every second address.
         private void eachHearsOfItsOwn(String network) throws Exception {
             var wire = new Wire(link.index(), !network.contains(":"));
-            var answers = all(network, i -> ask(wire, network + (i + 1), 1_000), () -> {
+            Asking asking = i -> ask(wire, network + (i + 1), i % 2 == 0 ? UNTIL_ANSWERED_MILLIS : 1_000);
+            var answers = all(network, asking, () -> {
                 try (var claims = PacketSocket.sending(other.index())) {
                     for (int i = 0; i < MANY; i += 2) {
                         claims.announce(InetAddress.ofLiteral(network + (i + 1)), other.hardwareAddress());
@@ -81,13 +93,14 @@ class WireTest {
 
         private void allAreToldThatTheLinkWasDown(String network) throws Exception {
             var wire = new Wire(link.index(), !network.contains(":"));
-            var answers = all(network, i -> ask(wire, network + (i + 1), 5_000), () -> {
+            var answers = all(network, i -> ask(wire, network + (i + 1), UNTIL_ANSWERED_MILLIS), () -> {
                 Shell.run("ip", "link", "set", "here", "down");
                 return Shell.run("ip", "link", "set", "here", "up");
             });
             for (var answer : answers) {
                 assertThat(failed(answer)).isTrue();
             }
+            awaitOperational();
             assertThat(ask(wire, network + "1", 20)).as("the next question").isEmpty();
         }
 
