@@ -16,13 +16,11 @@ import io.fci.node.StartCheck;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.GuardProbes;
 import io.fci.transport.guard.HandsRefused;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -36,19 +34,13 @@ import org.slf4j.LoggerFactory;
 /// failing owner's lease expires, or a moving group stops, which leaves little for the time in which clients wait.
 public final class StartProbes implements StartCheck, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StartProbes.class);
-    /// A search reads the program's file, whose storage may hang.
-    private static final long TIMEOUT_MILLIS = 1_000;
-    /// The guard refuses too many at once. In a queue, the groups with the highest priority also stay first.
-    private static final int MAX_SEARCHES = 6;
-    /// A search that takes longer no longer holds up the queue.
-    private static final long SLOW_SEARCH_MILLIS = 250;
     /// The first search does most of the work for all others.
     private static final int MAX_EARLY_SEARCHES = 16;
 
     private final NodeName self;
     private final Journal journal;
     private final ProcessProber processes;
-    private final Semaphore searches = new Semaphore(MAX_SEARCHES, true);
+    private final SearchQueue searches = new SearchQueue(Duration.ofSeconds(1));
     private final AtomicBoolean searchingEarly = new AtomicBoolean();
     private final Journal.Subscription subscription;
 
@@ -77,19 +69,8 @@ public final class StartProbes implements StartCheck, AutoCloseable {
     /// The last periodic probe found nothing, so a search that hangs or fails must not keep the service down.
     private Optional<String> findBeforeFirstStart(GroupClaim claim, Group group, ResourceSpec resource)
             throws InterruptedException {
-        var search = new CompletableFuture<Optional<String>>();
-        searches.acquire();
-        var _ = search.copy().completeOnTimeout(Optional.empty(), SLOW_SEARCH_MILLIS, TimeUnit.MILLISECONDS)
-                .whenComplete((_, _) -> searches.release());
-        Thread.ofVirtual().name("probe").start(() -> {
-            try {
-                search.complete(processes.findWithoutPidFile(claim, group, resource));
-            } catch (HandsRefused | RuntimeException e) {
-                search.completeExceptionally(e);
-            }
-        });
         try {
-            return search.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            return searches.run(() -> processes.findWithoutPidFile(claim, group, resource));
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("Starting without a search for a second process: group={} resource={} error={}", claim.group(),
                     resource.name(), e.getCause() == null ? "no answer in time" : e.getCause().getMessage());

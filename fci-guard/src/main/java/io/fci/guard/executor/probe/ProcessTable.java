@@ -306,7 +306,7 @@ final class ProcessTable implements AutoCloseable {
     /// Adds, replaces or removes the entry.
     ///
     /// @return whether the process exists
-    private boolean reread(int pid) throws IOException {
+    synchronized boolean reread(int pid) throws IOException {
         var entry = read(pid);
         int low = 0;
         for (int high = entries.size(); low < high;) {

@@ -143,14 +143,9 @@ public final class ResourceProbes {
     private HandsAnswer findProcess(HandsRequest.Spawn program, List<String> fingerprints)
             throws IOException, RefusedException {
         var key = List.of(program.claim().group(), program.resource(), program.argv(), fingerprints);
-        var searched = new AtomicBoolean();
-        Search search = () -> {
-            searched.set(true);
-            return withTable(() -> processes.find(program, fingerprints));
-        };
-        var answer = bounded(key, program.argv().getFirst(), search);
-        // A search that was already running misses a process that has started since it began.
-        return searched.get() ? answer : bounded(key, program.argv().getFirst(), search);
+        // A search that is already running misses a process that has started since it began.
+        return said(lookout.lookAnew(key,
+                look(program.argv().getFirst(), () -> withTable(() -> processes.find(program, fingerprints)))));
     }
 
     private List<Integer> onePerMountView() throws IOException {
@@ -175,10 +170,18 @@ public final class ResourceProbes {
 
     /// A search may hang on dead storage, so it runs on a thread that can be abandoned.
     private HandsAnswer bounded(Object key, String subject, Search search) throws IOException, RefusedException {
-        return said(Optional.ofNullable(lookout.look(key, at -> {
+        return said(lookout.look(key, look(subject, search)));
+    }
+
+    private static Lookout.Look look(String subject, Search search) {
+        return at -> {
             at.accept(subject);
             return search.find().map(message -> Map.of(FOUND, message)).orElse(Map.of());
-        }).get(FOUND)));
+        };
+    }
+
+    private static HandsAnswer said(Map<String, String> result) {
+        return said(Optional.ofNullable(result.get(FOUND)));
     }
 
     private static HandsAnswer said(Optional<String> found) {

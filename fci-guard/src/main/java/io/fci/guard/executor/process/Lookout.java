@@ -16,6 +16,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -64,6 +65,16 @@ public final class Lookout {
     /// @param subject equal for those who look for the same
     public Map<String, String> look(Object subject, Look look) throws IOException, RefusedException {
         return await(join(subject, look));
+    }
+
+    /// Like [#look], but the result is of a lookup that began after this call.
+    public Map<String, String> lookAnew(Object subject, Look look) throws IOException, RefusedException {
+        var ran = new AtomicBoolean();
+        var result = look(subject, at -> {
+            ran.set(true);
+            return look.variables(at);
+        });
+        return ran.get() ? result : look(subject, look);
     }
 
     /// Like [#look], but refused with BUSY if the answer does not come soon.

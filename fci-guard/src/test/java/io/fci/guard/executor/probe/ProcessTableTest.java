@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,6 +108,16 @@ class ProcessTableTest {
         var parent = start("python3", "-c", WITH_PID, Long.toString(first.pid()), program, "-c", "echo $$; read -r _");
         assertThat(parent.inputReader().readLine()).isEqualTo(Long.toString(first.pid()));
         assertThat(named()).containsExactly(pid(first));
+    }
+
+    @Test
+    void aThreadThatReusesThePidOfAnEventIsNoProcess() throws Exception {
+        // Another thread, because the kernel takes the caller's own ID for that of its process.
+        try (var executor = Executors.newSingleThreadExecutor()) {
+            var link = executor.submit(() -> Files.readSymbolicLink(Path.of("/proc/thread-self"))).get();
+            assertThat(table.reread(Integer.parseInt(link.getFileName().toString()))).isFalse();
+        }
+        assertThat(table.reread((int) ProcessHandle.current().pid())).isTrue();
     }
 
     @Test

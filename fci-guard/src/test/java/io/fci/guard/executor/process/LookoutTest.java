@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -55,6 +56,26 @@ class LookoutTest {
         Deadline.until("the lookup has begun", 60_000, () -> looks.get() > before);
         clock.addAndGet(PATIENCE_NANOS);
         return first;
+    }
+
+    @Test
+    void aNewLookupNeverGetsTheResultOfAnOlderOne() throws Exception {
+        var older = new CompletableFuture<Map<String, String>>();
+        var caller = Thread.currentThread();
+        var readings = new AtomicInteger();
+        // A caller's second reading of the clock follows its joining of the older lookup.
+        var shared = new Lookout(2, 3, PATIENCE_NANOS, () -> {
+            if (Thread.currentThread().equals(caller) && readings.incrementAndGet() == 2) {
+                older.complete(Map.of("said", "old"));
+            }
+            return 0;
+        });
+        Thread.ofPlatform().daemon().start(new FutureTask<>(() -> shared.look("search", _ -> {
+            looks.incrementAndGet();
+            return older.join();
+        })));
+        Deadline.until("the older lookup has begun", 60_000, () -> looks.get() == 1);
+        assertThat(shared.lookAnew("search", _ -> Map.of("said", "new"))).containsValue("new");
     }
 
     @Test
