@@ -357,6 +357,8 @@ public final class GuardExecutor {
     /// The teardown has verified that nothing is left.
     void forgetEpochs() {
         synchronized (epochs) {
+            addresses.endOrphanedSockets(
+                    epochs.all().stream().flatMap(open -> open.addresses().keySet().stream()).toList());
             epochs.all().forEach(open -> suspension.closed(open.id()));
             leaseFiles.endAll();
             epochs.clear();

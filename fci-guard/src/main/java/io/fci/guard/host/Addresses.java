@@ -68,8 +68,9 @@ public interface Addresses extends HostAddresses {
 
     /// Ends some of the sockets of an address that this machine no longer has in any way.
     ///
+    /// @param orphansOnly spares the sockets that a process still has open
     /// @return whether more may be left
-    default boolean endLeftoverConnections(InetAddress address) throws IOException {
+    default boolean endLeftoverConnections(InetAddress address, boolean orphansOnly) throws IOException {
         return false;
     }
 

@@ -171,8 +171,9 @@ final class KernelAddresses implements Addresses {
     }
 
     @Override
-    public boolean endLeftoverConnections(InetAddress address) throws IOException {
-        return here.of(address).isEmpty() && StaleConnections.endLeftovers(address, () -> here.of(address).isEmpty());
+    public boolean endLeftoverConnections(InetAddress address, boolean orphansOnly) throws IOException {
+        return here.of(address).isEmpty()
+                && StaleConnections.endLeftovers(address, orphansOnly, () -> here.of(address).isEmpty());
     }
 
     /// Some machines learn nothing from announcements. Routers are among those that are known, where clients are beyond them.

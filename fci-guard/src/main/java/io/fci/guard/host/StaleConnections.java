@@ -20,6 +20,11 @@ final class StaleConnections {
 
     private static final int LEFTOVER_BATCH = 500;
 
+    /// The start of an address waits for up to so many packets, which therefore bypass the lock.
+    private static final int MAX_SMALL_BATCH = 100;
+    /// Large batches take turns, so that they occupy at most one CPU at real-time priority.
+    private static final Object LARGE_BATCH_LOCK = new Object();
+
     private StaleConnections() {}
 
     /// On the machine that the address leaves.
@@ -46,9 +51,10 @@ final class StaleConnections {
     /// later connection from the same client port, which would then get no reset.
     ///
     /// @return whether more may be left
-    static boolean endLeftovers(InetAddress address, TcpSockets.Condition absent) throws IOException {
+    static boolean endLeftovers(InetAddress address, boolean orphansOnly, TcpSockets.Condition absent)
+            throws IOException {
         try (var sockets = TcpSockets.open()) {
-            return sockets.destroyLeftovers(address, LEFTOVER_BATCH, absent) > 0;
+            return sockets.destroyLeftovers(address, LEFTOVER_BATCH, orphansOnly, absent) > 0;
         } catch (SystemCallException e) {
             if (e.errno() != SystemCallException.EOPNOTSUPP) {
                 throw e;
@@ -61,9 +67,17 @@ final class StaleConnections {
     /// it.
     static void tickle(InetAddress address, List<Peer> peers, Authorizer authorizer)
             throws IOException, RefusedException {
-        if (peers.isEmpty()) {
-            return;
+        if (peers.size() > MAX_SMALL_BATCH) {
+            synchronized (LARGE_BATCH_LOCK) {
+                send(address, peers, authorizer);
+            }
+        } else if (!peers.isEmpty()) {
+            send(address, peers, authorizer);
         }
+    }
+
+    private static void send(InetAddress address, List<Peer> peers, Authorizer authorizer)
+            throws IOException, RefusedException {
         var unreachable = Optional.<SystemCallException>empty();
         int told = 0;
         // Among 100,000 clients, any fixed number is in the window of some, which may then ignore every repetition.

@@ -31,6 +31,8 @@ public final class TcpSockets implements AutoCloseable {
     /// INET_DIAG_SKV6ONLY, among the attributes that follow the two headers.
     private static final int IPV6_ONLY = 11;
     private static final int HEADERS = 16 + 72;
+    /// The offset of `idiag_inode`, which is 0 once no process has the socket.
+    private static final int INODE = 16 + 68;
     private static final int ID_LENGTH = 48;
     private static final int ANY_PORT = -1;
     private static final int ENOENT = 2;
@@ -54,16 +56,18 @@ public final class TcpSockets implements AutoCloseable {
     ///
     /// @return how many it has ended
     public int destroy(InetAddress address, int max) throws SystemCallException {
-        return destroy(address, of(address, WITH_A_PEER, max));
+        return destroy(address, of(address, WITH_A_PEER, max, false));
     }
 
     /// Like [#destroy], for an address that has left this machine, and also in TIME_WAIT. Before Linux 6.1, that state
     /// causes EOPNOTSUPP, so it comes last.
     ///
+    /// @param orphansOnly spares the sockets that a process still has open
     /// @param absent asked after the listing, so that no connection to an address that has returned is ended
-    public int destroyLeftovers(InetAddress address, int max, Condition absent) throws IOException {
-        var found = of(address, WITH_A_PEER, max);
-        found = found.isEmpty() ? of(address, TIME_WAIT, max) : found;
+    public int destroyLeftovers(InetAddress address, int max, boolean orphansOnly, Condition absent)
+            throws IOException {
+        var found = of(address, WITH_A_PEER, max, orphansOnly);
+        found = found.isEmpty() ? of(address, TIME_WAIT, max, orphansOnly) : found;
         return !found.isEmpty() && absent.holds() ? destroy(address, found) : 0;
     }
 
@@ -91,12 +95,13 @@ public final class TcpSockets implements AutoCloseable {
 
     /// Of both families at once: the kernel looks through its table of all connections for each dump, for some milliseconds on a
     /// machine with much memory, while the clients wait for the end of this.
-    private static List<Identity> of(InetAddress address, int states, int max) throws SystemCallException {
+    private static List<Identity> of(InetAddress address, int states, int max, boolean orphansOnly)
+            throws SystemCallException {
         var found = new ArrayList<Identity>();
         try (var listing = Netlink.openConfined(SOCK_DIAG)) {
             listing.scan("reading the connections of this machine", OF_ANY_FAMILY, requestFor(address, states),
                     (message, at) -> {
-                        if (found.size() < max) {
+                        if (found.size() < max && (!orphansOnly || message.getInt(at + INODE) == 0)) {
                             byte[] id = new byte[ID_LENGTH];
                             message.get(at + 20, id);
                             found.add(new Identity(message.get(at + 16), id));

@@ -60,9 +60,28 @@ class TcpSocketsTest {
         var address = InetAddress.ofLiteral("127.99.0.9");
         try (var pair = Pair.on("127.99.0.9"); var sockets = TcpSockets.open()) {
             pair.server().shutdownOutput();
-            assertThat(sockets.destroyLeftovers(address, 10, () -> false)).isZero();
-            assertThat(sockets.destroyLeftovers(address, 10, () -> true)).isOne();
-            assertThat(sockets.destroyLeftovers(address, 10, () -> true)).isZero();
+            assertThat(sockets.destroyLeftovers(address, 10, false, () -> false)).isZero();
+            assertThat(sockets.destroyLeftovers(address, 10, false, () -> true)).isOne();
+            assertThat(sockets.destroyLeftovers(address, 10, false, () -> true)).isZero();
+        }
+    }
+
+    @Test
+    void afterAKillOnlySocketsWithoutAProcessAreEnded() throws IOException {
+        assumeTrue(Self.root(), "needs root");
+        var address = InetAddress.ofLiteral("127.99.0.10");
+        try (var killed = Pair.on("127.99.0.10");
+                var surviving = Pair.on("127.99.0.10");
+                var sockets = TcpSockets.open()) {
+            // Unsent data keeps the closed socket out of TIME_WAIT, as a closed gate would.
+            killed.client().setReceiveBufferSize(1);
+            killed.server().setSendBufferSize(200_000);
+            killed.server().getOutputStream().write(new byte[150_000]);
+            killed.server().close();
+            assertThat(sockets.destroyLeftovers(address, 10, true, () -> true)).isOne();
+            assertThat(sockets.destroyLeftovers(address, 10, true, () -> true)).isZero();
+            surviving.server().getOutputStream().write('x');
+            assertThat(surviving.client().getInputStream().read()).isEqualTo('x');
         }
     }
 

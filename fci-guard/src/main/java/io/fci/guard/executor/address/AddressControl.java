@@ -15,6 +15,7 @@ import io.fci.guard.protocol.RouteSet;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -259,16 +260,25 @@ public final class AddressControl {
             authorizer.perform(() -> stops.removeAddresses(open, request.resource()));
         }
         if (resets) {
-            endLeftovers(request.address(), LEFTOVER_DELAY_MILLIS);
+            endLeftovers(List.of(request.address()), false, LEFTOVER_DELAY_MILLIS);
         }
     }
 
-    /// Needs no lease, because it only removes sockets that can no longer serve.
-    private void endLeftovers(InetAddress address, long delayMillis) {
+    /// After a kill. Only the daemon knows `reset_connections`, so sockets that a surviving process has open stay.
+    public void endOrphanedSockets(Collection<InetAddress> removed) {
+        endLeftovers(List.copyOf(removed), true, LEFTOVER_DELAY_MILLIS);
+    }
+
+    /// Needs no lease, because it only removes sockets that can no longer serve. One address after the other, because
+    /// the kernel walks all its connections for each.
+    private void endLeftovers(List<InetAddress> removed, boolean orphansOnly, long delayMillis) {
+        if (removed.isEmpty()) {
+            return;
+        }
+        var address = removed.getFirst();
         chores.afterStarts(delayMillis, "closing the remaining sockets of " + address.getHostAddress(), () -> {
-            if (addresses.endLeftoverConnections(address)) {
-                endLeftovers(address, LEFTOVER_PAUSE_MILLIS);
-            }
+            boolean more = addresses.endLeftoverConnections(address, orphansOnly);
+            endLeftovers(more ? removed : removed.subList(1, removed.size()), orphansOnly, LEFTOVER_PAUSE_MILLIS);
         });
     }
 

@@ -17,6 +17,7 @@ import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.ToDaemon;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +41,8 @@ public final class GroupStops {
 
         /// The group's ownership has ended, and its stop actions are about to run.
         void ownershipEnded(GroupEpoch of);
+
+        default void addressesRemoved(List<InetAddress> addresses) {}
 
         /// Called under the monitor of the epoch table.
         void closed(GroupEpoch of);
@@ -260,7 +263,9 @@ public final class GroupStops {
             }
             case ADDRESSES -> {
                 listener.ownershipEnded(of);
+                var addresses = List.copyOf(stop.open.addresses().keySet());
                 if (isVerified(stop, begun, stops.clearAddresses(stop.open))) {
+                    listener.addressesRemoved(addresses);
                     stop.enter(Phase.STOP_ACTIONS);
                 }
             }

@@ -22,7 +22,9 @@ import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.GroupStopReason;
 import io.fci.guard.protocol.ToDaemon;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -78,6 +80,11 @@ public final class Suspension {
                     @Override
                     public void ownershipEnded(GroupEpoch of) {
                         parts.leaseFiles().end(of);
+                    }
+
+                    @Override
+                    public void addressesRemoved(List<InetAddress> removed) {
+                        parts.addresses().endOrphanedSockets(removed);
                     }
 
                     @Override
