@@ -17,11 +17,12 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Stores the reports of the other nodes, and passes the clients of an address that starts here to its agent, at one
-/// pace for the whole node. Thread-safe; one thread of its own.
+/// pace for the whole node. Thread-safe, with threads of its own.
 public final class ClientResets implements AutoCloseable {
     /// The start of an address waits for the packets of so many connections.
     static final int MAX_IMMEDIATE = 100;
@@ -32,14 +33,15 @@ public final class ClientResets implements AutoCloseable {
     private static final long START_DELAY_NANOS = Duration.ofMillis(250).toNanos();
 
     private static final boolean SINGLE_CPU = Runtime.getRuntime().availableProcessors() == 1;
+    /// The next batch waits in the guard, which would otherwise idle while a busy daemon reads its answer.
+    static final int MAX_IN_FLIGHT = SINGLE_CPU ? 1 : 2;
 
     private final Clock clock;
-    private final BackgroundTask task;
+    private final List<BackgroundTask> senders;
     // Guarded by this.
     private final ReportStore store = new ReportStore(ReportStore.MAX_CONNECTIONS);
     private final ResetSchedule schedule = new ResetSchedule(ReportStore.MAX_CONNECTIONS);
     private final Map<InetAddress, Follower> followers = new HashMap<>();
-    /// Of the task's thread.
     private long nextBatchNanos;
 
     private record Follower(Predicate<List<Peer>> receiver, long sinceNanos) {}
@@ -50,8 +52,8 @@ public final class ClientResets implements AutoCloseable {
     public ClientResets(Clock clock, Consumer<Throwable> fatal) {
         this.clock = clock;
         this.nextBatchNanos = clock.monotonicNanos();
-        this.task = new BackgroundTask("client resets", fatal);
-        task.start(BackgroundTask.UNTIL_WOKEN, this::step);
+        this.senders = Stream.generate(() -> new BackgroundTask("client resets", fatal)).limit(MAX_IN_FLIGHT).toList();
+        senders.forEach(sender -> sender.start(BackgroundTask.UNTIL_WOKEN, this::step));
     }
 
     /// See [ReportStore#apply]. A move does not wait for the previous owner's last report, so new entries of an address
@@ -98,7 +100,7 @@ public final class ClientResets implements AutoCloseable {
         var reports = store.of(address);
         if (!sent.isEmpty()) {
             warnUnless(schedule.repeat(address, sent, now), address);
-            task.wake();
+            senders.forEach(BackgroundTask::wake);
         }
         int connections = reports.stream().mapToInt(clients -> clients.connections().size()).sum();
         if (connections > 0) {
@@ -122,7 +124,7 @@ public final class ClientResets implements AutoCloseable {
             long due = clients.connections().size() > MAX_IMMEDIATE ? follower.sinceNanos() + START_DELAY_NANOS : now;
             boolean neighbours = schedule.add(address, clients.neighbours(), now);
             warnUnless(schedule.add(address, clients.connections(), due) && neighbours, address);
-            task.wake();
+            senders.forEach(BackgroundTask::wake);
         }
     }
 
@@ -133,31 +135,37 @@ public final class ClientResets implements AutoCloseable {
     }
 
     private Duration step() {
-        long begin = clock.monotonicNanos();
-        if (begin - nextBatchNanos >= 0) {
-            next(begin).ifPresent(delivery -> deliver(delivery, begin));
-        }
+        next().ifPresent(this::deliver);
         return pause();
     }
 
-    private synchronized Optional<Delivery> next(long now) {
-        return schedule.next(now).flatMap(batch -> Optional.ofNullable(followers.get(batch.address()))
-                .map(follower -> new Delivery(batch, follower)));
+    private synchronized Optional<Delivery> next() {
+        long now = clock.monotonicNanos();
+        if (now - nextBatchNanos < 0) {
+            return Optional.empty();
+        }
+        var batch = schedule.next(now);
+        batch.ifPresent(this::delayNextBatch);
+        return batch.flatMap(it -> Optional.ofNullable(followers.get(it.address()))
+                .map(follower -> new Delivery(it, follower)));
     }
 
-    private void deliver(Delivery delivery, long begin) {
+    private void deliver(Delivery delivery) {
         var batch = delivery.batch();
-        if (!delivery.follower().receiver().test(batch.peers())) {
-            synchronized (this) {
-                if (followers.remove(batch.address(), delivery.follower())) {
-                    schedule.cancel(batch.address());
-                }
+        boolean wantsMore = delivery.follower().receiver().test(batch.peers());
+        synchronized (this) {
+            if (!wantsMore && followers.remove(batch.address(), delivery.follower())) {
+                schedule.cancel(batch.address());
+            }
+            // On a machine that is too slow for the rate, the guard must not take the only CPU from the service.
+            if (SINGLE_CPU) {
+                delayNextBatch(batch);
             }
         }
-        // On a machine that is too slow for the rate, the guard must not take the only CPU from the service.
-        long interval = batch.peers().size() * 1_000_000_000L / PACKETS_PER_SECOND;
-        long pause = SINGLE_CPU ? interval : 0;
-        nextBatchNanos = begin + Math.max(interval, clock.monotonicNanos() - begin + pause);
+    }
+
+    private void delayNextBatch(ResetSchedule.Batch after) {
+        nextBatchNanos = clock.monotonicNanos() + after.peers().size() * 1_000_000_000L / PACKETS_PER_SECOND;
     }
 
     private synchronized Duration pause() {
@@ -170,6 +178,6 @@ public final class ClientResets implements AutoCloseable {
 
     @Override
     public void close() {
-        task.close();
+        senders.forEach(BackgroundTask::close);
     }
 }

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
@@ -87,6 +88,20 @@ class ClientResetsTest {
         for (int batch = 0; batch < 5; batch++) {
             nextConnections();
         }
-        assertThat(refused).hasSize(1);
+        assertThat(refused).hasSizeBetween(1, ClientResets.MAX_IN_FLIGHT);
+    }
+
+    @Test
+    void theNextBatchDoesNotWaitForTheAnswerToTheLast() throws InterruptedException {
+        var answer = new CompletableFuture<Boolean>();
+        report("n1", Map.of(IPV4, clients("orders", IPV4, 0, 1_000)));
+        resets.follow(IPV4, List.of(), peers -> delivered.add(peers) && answer.join());
+        var all = new HashSet<Peer>();
+        for (int batch = 0; batch < ClientResets.MAX_IN_FLIGHT; batch++) {
+            all.addAll(nextConnections());
+        }
+        assertThat(delivered).isEmpty();
+        assertThat(all).hasSize(ClientResets.MAX_IN_FLIGHT * ResetSchedule.MAX_BATCH);
+        answer.complete(false);
     }
 }
