@@ -9,7 +9,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The TCP connections of this machine, over sock_diag. Only for the thread that opened it.
@@ -150,15 +152,16 @@ public final class TcpSockets implements AutoCloseable {
         return found.get();
     }
 
-    /// The local ends of all listeners. Unlike `/proc/net/tcp`, this does not walk the table of connections.
-    public List<InetSocketAddress> listeners() throws SystemCallException {
-        var found = new ArrayList<InetSocketAddress>();
+    /// The local ends of all listeners, by inode. Unlike `/proc/net/tcp`, this does not walk the table of connections.
+    public Map<Long, InetSocketAddress> listeners() throws SystemCallException {
+        var found = new HashMap<Long, InetSocketAddress>();
         netlink.dump("reading the listening sockets of this machine", OF_ANY_FAMILY, request(LISTENING), OF_ANY_FAMILY,
                 (message, at) -> {
                     byte[] bound = new byte[message.get(at + 16) == INET ? 4 : 16];
                     message.get(at + 24, bound);
                     int port = (message.get(at + 20) & 0xff) << 8 | (message.get(at + 21) & 0xff);
-                    found.add(new InetSocketAddress(address(bound), port));
+                    found.put(Integer.toUnsignedLong(message.getInt(at + INODE)),
+                            new InetSocketAddress(address(bound), port));
                 }, found::clear);
         return found;
     }

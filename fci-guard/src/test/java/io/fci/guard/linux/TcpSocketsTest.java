@@ -92,7 +92,7 @@ class TcpSocketsTest {
                 var ipv4 = ServerSocketChannel.open(StandardProtocolFamily.INET)
                         .bind(new InetSocketAddress(dualStack.getInetAddress(), 0));
                 var sockets = TcpSockets.open()) {
-            assertThat(sockets.listeners())
+            assertThat(sockets.listeners().values())
                     .filteredOn(each -> each.getAddress().equals(pair.server().getLocalAddress()))
                     .containsExactlyInAnyOrder((InetSocketAddress) dualStack.getLocalSocketAddress(),
                             (InetSocketAddress) ipv4.getLocalAddress());

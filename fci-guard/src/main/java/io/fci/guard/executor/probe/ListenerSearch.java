@@ -1,8 +1,6 @@
 package io.fci.guard.executor.probe;
 
 import io.fci.guard.executor.probe.ListeningSockets.Endpoint;
-import io.fci.guard.linux.SystemCallException;
-import io.fci.guard.linux.TcpSockets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -12,12 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -40,13 +39,17 @@ final class ListenerSearch {
     private static final int DIGEST_LENGTH = 16;
     /// What the kernel adds to the path of a file that dpkg or RPM has replaced.
     private static final Pattern REPLACED = Pattern.compile("(?:\\.dpkg-(?:new|tmp)|;[0-9a-f]{8})? \\(deleted\\)$");
+    /// Each search compares every listener of the node, and a full node starts hundreds of processes at once.
+    private static final Map<Endpoint, String> ENDPOINT_DIGESTS = new ConcurrentHashMap<>();
+    /// Each takes up to 300 bytes.
+    private static final int MAX_ENDPOINT_DIGESTS = 2_048;
 
     /// By namespace and protocol. An instance serves one search.
     private final Map<List<String>, Map<String, Endpoint>> tables = new HashMap<>();
 
     private record Listener(String namespace, Endpoint endpoint, String executable) {
         String socket() {
-            return endpoint.protocol() + ":" + namespace + ":" + digest(endpoint.toString()) + ":";
+            return endpoint.protocol() + ":" + namespace + ":" + digest(endpoint) + ":";
         }
 
         String fingerprint() {
@@ -76,18 +79,7 @@ final class ListenerSearch {
 
     /// Whether any process can match, which is much cheaper than asking each.
     boolean anyInUse(List<String> fingerprints) throws IOException {
-        for (var protocol : PROTOCOLS) {
-            var wanted = fingerprints.stream().filter(each -> each.startsWith(protocol + ":")).toList();
-            if (wanted.stream().anyMatch(each -> !each.startsWith(protocol + ":" + NODE_NAMESPACE))) {
-                return true;
-            }
-            if (!wanted.isEmpty() && ownEndpoints(protocol).stream()
-                    .map(endpoint -> new Listener(NODE_NAMESPACE, endpoint, "").socket())
-                    .anyMatch(socket -> wanted.stream().anyMatch(each -> each.startsWith(socket)))) {
-                return true;
-            }
-        }
-        return false;
+        return mayExist(fingerprints, Set.of());
     }
 
     /// Whether these processes hold every socket that could match, as the resource's own do on its owner. A second copy
@@ -104,33 +96,26 @@ final class ListenerSearch {
                 requireExited(pid, e);
             }
         }
-        for (var protocol : PROTOCOLS) {
-            var wanted = fingerprints.stream().filter(each -> each.startsWith(protocol + ":")).toList();
-            if (wanted.stream().anyMatch(each -> !each.startsWith(protocol + ":" + NODE_NAMESPACE))) {
-                return false;
-            }
-            if (!wanted.isEmpty() && table(SELF, NODE_NAMESPACE, protocol).entrySet().stream()
-                    .filter(socket -> !held.contains(socket.getKey()))
-                    .map(socket -> new Listener(NODE_NAMESPACE, socket.getValue(), "").socket())
-                    .anyMatch(socket -> wanted.stream().anyMatch(each -> each.startsWith(socket)))) {
-                return false;
-            }
-        }
-        return true;
+        return !mayExist(fingerprints, held);
     }
 
-    /// Each start waits for this, and reading `/proc/net/tcp` takes milliseconds even without connections.
-    private Collection<Endpoint> ownEndpoints(String protocol) throws IOException {
-        if (protocol.equals("tcp")) {
-            try (var sockets = TcpSockets.open()) {
-                return sockets.listeners().stream()
-                        .map(each -> new Endpoint(protocol, each.getAddress().getHostAddress(), each.getPort()))
-                        .toList();
-            } catch (SystemCallException e) {
-                // The kernel may lack the module for sock_diag. The file has the same sockets.
+    /// Whether a socket that is not among the ignored ones matches, or could be in another namespace.
+    private boolean mayExist(List<String> fingerprints, Set<String> ignored) throws IOException {
+        for (var protocol : PROTOCOLS) {
+            var prefix = protocol + ":" + NODE_NAMESPACE + ":";
+            for (var fingerprint : fingerprints.stream().filter(each -> each.startsWith(protocol + ":")).toList()) {
+                if (!fingerprint.startsWith(prefix)) {
+                    return true;
+                }
+                for (var socket : table(SELF, NODE_NAMESPACE, protocol).entrySet()) {
+                    if (fingerprint.startsWith(digest(socket.getValue()), prefix.length())
+                            && !ignored.contains(socket.getKey())) {
+                        return true;
+                    }
+                }
             }
         }
-        return table(SELF, NODE_NAMESPACE, protocol).values();
+        return false;
     }
 
     /// @param configured the real path of the resource's program, which an upgrade may have changed
@@ -201,7 +186,9 @@ final class ListenerSearch {
     private Map<String, Endpoint> table(Path process, String namespace, String protocol) throws IOException {
         var key = List.of(namespace, protocol);
         if (!tables.containsKey(key)) {
-            tables.put(key, ListeningSockets.read(namespace.equals(NODE_NAMESPACE) ? SELF : process, protocol));
+            tables.put(key, namespace.equals(NODE_NAMESPACE)
+                    ? ListeningSockets.readOwn(protocol)
+                    : ListeningSockets.read(process, protocol));
         }
         return tables.get(key);
     }
@@ -238,6 +225,13 @@ final class ListenerSearch {
             }
             return "";
         }
+    }
+
+    private static String digest(Endpoint endpoint) {
+        if (ENDPOINT_DIGESTS.size() >= MAX_ENDPOINT_DIGESTS) {
+            ENDPOINT_DIGESTS.clear();
+        }
+        return ENDPOINT_DIGESTS.computeIfAbsent(endpoint, _ -> digest(endpoint.toString()));
     }
 
     private static String digest(String text) {

@@ -1,5 +1,7 @@
 package io.fci.guard.executor.probe;
 
+import io.fci.guard.linux.SystemCallException;
+import io.fci.guard.linux.TcpSockets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -14,13 +16,15 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
-/// Reads the listening sockets of a network namespace from `/proc`.
+/// Reads the listening sockets of a network namespace.
 final class ListeningSockets {
     private static final String TCP_LISTEN = "0A";
     private static final String UDP_UNCONNECTED = "07";
     private static final String UNIX_ACCEPTS = "00010000";
     private static final int MAX_LINES = 100_000;
+    private static final Pattern SPACES = Pattern.compile(" +");
 
     /// @param address a literal, or the path of a Unix socket, whose port is 0
     record Endpoint(String protocol, String address, int port) {
@@ -32,6 +36,22 @@ final class ListeningSockets {
 
     private ListeningSockets() {}
 
+    /// Like [#read], for the guard's own namespace. `/proc/net/tcp` walks the kernel's whole table of connections,
+    /// which takes milliseconds even if it is empty.
+    static Map<String, Endpoint> readOwn(String protocol) throws IOException {
+        if (protocol.equals("tcp")) {
+            try (var kernel = TcpSockets.open()) {
+                var sockets = new HashMap<String, Endpoint>();
+                kernel.listeners().forEach((inode, local) -> sockets.put(link(inode.toString()),
+                        new Endpoint(protocol, local.getAddress().getHostAddress(), local.getPort())));
+                return sockets;
+            } catch (SystemCallException e) {
+                // The kernel may lack the module for sock_diag. The file has the same sockets.
+            }
+        }
+        return read(Path.of("/proc/self"), protocol);
+    }
+
     /// @param process the directory in `/proc` of any process in the namespace
     /// @param protocol `tcp`, `udp` or `unix`
     /// @return the sockets by the target of their links in `/proc/PID/fd`
@@ -42,12 +62,13 @@ final class ListeningSockets {
                 var rows = lines.skip(1).limit(MAX_LINES).map(String::strip);
                 if (protocol.equals("unix")) {
                     // A relative path is another socket in each directory.
-                    rows.map(line -> line.split(" +", 8))
-                            .filter(row -> row.length == 8 && row[3].equals(UNIX_ACCEPTS) && row[7].matches("[/@].*"))
+                    rows.map(line -> SPACES.split(line, 8))
+                            .filter(row -> row.length == 8 && row[3].equals(UNIX_ACCEPTS)
+                                    && (row[7].startsWith("/") || row[7].startsWith("@")))
                             .forEach(row -> sockets.put(link(row[6]), new Endpoint(protocol, row[7], 0)));
                 } else {
                     // The kernel lists TCP listeners first, which saves reading a busy server's connections.
-                    rows.map(line -> line.split(" +", 11))
+                    rows.map(line -> SPACES.split(line, 11))
                             .takeWhile(row -> protocol.equals("udp") || row[3].equals(TCP_LISTEN))
                             .filter(row -> protocol.equals("tcp") || row[3].equals(UDP_UNCONNECTED))
                             .forEach(row -> sockets.put(link(row[9]), endpoint(protocol, row[1])));

@@ -45,7 +45,8 @@ final class ProcessSearch {
     /// The processes that one search need not read. On the owner, a server may have hundreds of workers.
     private final class OwnProcesses implements ProcessTable.Filter {
         private final HandsRequest.Spawn program;
-        private final Set<Integer> pids = new HashSet<>(supervised.get());
+        private final Set<Integer> children = supervised.get();
+        private final Set<Integer> pids = new HashSet<>();
         private boolean hasMembers;
 
         OwnProcesses(HandsRequest.Spawn program) {
@@ -55,7 +56,10 @@ final class ProcessSearch {
         /// Most searches meet no other candidate, and so never list the cgroups.
         @Override
         public boolean accepts(int pid) throws IOException {
-            if (!hasMembers && !pids.contains(pid)) {
+            if (children.contains(pid)) {
+                return true;
+            }
+            if (!hasMembers) {
                 pids.addAll(members(program));
                 hasMembers = true;
             }

@@ -4,7 +4,7 @@ import io.fci.guard.linux.Child;
 import io.fci.guard.linux.News;
 import io.fci.guard.linux.SystemCallException;
 import io.fci.guard.log.Log;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +25,7 @@ public final class Reaper {
     private final Map<Long, Watched> watched = new ConcurrentHashMap<>();
     /// Of whom there is no news, as the kernel had no room for that: looked at each second.
     private final Set<Long> late = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> pids = ConcurrentHashMap.newKeySet();
     private final AtomicLong numbers = new AtomicLong();
     private final News news;
     private final Log log;
@@ -42,6 +43,7 @@ public final class Reaper {
     /// `ended` is called on the reaper's thread: take note and return.
     public void watch(Child child, Consumer<Child.Ending> ended) {
         long number = numbers.incrementAndGet();
+        pids.add(child.pid());
         watched.put(number, new Watched(child, ended));
         try {
             news.add(child.ended(), number);
@@ -52,11 +54,9 @@ public final class Reaper {
         }
     }
 
-    /// The processes that are being watched.
+    /// A live view of the processes that are being watched. It may lack one that has reused a pid at once.
     public Set<Integer> pids() {
-        var pids = new HashSet<Integer>();
-        watched.values().forEach(each -> pids.add(each.child().pid()));
-        return pids;
+        return Collections.unmodifiableSet(pids);
     }
 
     private void run() {
@@ -96,6 +96,7 @@ public final class Reaper {
 
     private void forget(long number, Child child) {
         watched.remove(number);
+        pids.remove(child.pid());
         try {
             if (!late.contains(number)) {
                 news.remove(child.ended());
