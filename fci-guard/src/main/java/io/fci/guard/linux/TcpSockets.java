@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 
 /// The TCP connections of this machine, over sock_diag. Only for the thread that opened it.
 public final class TcpSockets implements AutoCloseable {
@@ -29,16 +30,21 @@ public final class TcpSockets implements AutoCloseable {
     /// Every state but LISTEN, TIME_WAIT and CLOSE: what has a peer that may wait for it.
     private static final int WITH_A_PEER = ((1 << 12) - 1) & ~(1 << 10 | 1 << 6 | 1 << 7 | 1);
     private static final int TIME_WAIT = 1 << 6;
+    /// FIN_WAIT1, FIN_WAIT2, LAST_ACK and CLOSING.
+    private static final int CLOSING = 1 << 4 | 1 << 5 | 1 << 9 | 1 << 11;
     private static final int LISTENING = 1 << 10;
     /// INET_DIAG_SKV6ONLY, among the attributes that follow the two headers.
     private static final int IPV6_ONLY = 11;
     private static final int HEADERS = 16 + 72;
+    private static final int STATE = 16 + 1;
     /// The offset of `idiag_inode`, which is 0 once no process has the socket.
     private static final int INODE = 16 + 68;
     private static final int ID_LENGTH = 48;
     private static final int ANY_PORT = -1;
     private static final int ENOENT = 2;
     private static final byte[] MAPPED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, (byte) 0xff, (byte) 0xff};
+    private static final String KERNEL = System.getProperty("os.version");
+    private static final Pattern BEFORE_6_11 = Pattern.compile("([3-5]\\.|6\\.(10|[0-9])\\b).*");
 
     private final Netlink netlink;
 
@@ -103,7 +109,8 @@ public final class TcpSockets implements AutoCloseable {
         try (var listing = Netlink.openConfined(SOCK_DIAG)) {
             listing.scan("reading the connections of this machine", OF_ANY_FAMILY, requestFor(address, states),
                     (message, at) -> {
-                        if (found.size() < max && (!orphansOnly || message.getInt(at + INODE) == 0)) {
+                        if (found.size() < max && isWanted(message.get(at + STATE), message.getInt(at + INODE),
+                                orphansOnly, KERNEL)) {
                             byte[] id = new byte[ID_LENGTH];
                             message.get(at + 20, id);
                             found.add(new Identity(message.get(at + 16), id));
@@ -111,6 +118,14 @@ public final class TcpSockets implements AutoCloseable {
                     }, () -> found.size() >= max);
         }
         return found;
+    }
+
+    /// Before Linux 6.11, destroying a socket that its process has closed only empties its queue. That stops its
+    /// timers, so it would stay for good (kernel commit bac76cf89816).
+    static boolean isWanted(int state, int inode, boolean orphansOnly, String kernelRelease) {
+        return inode != 0
+                ? !orphansOnly
+                : (1 << state & CLOSING) == 0 || !BEFORE_6_11.matcher(kernelRelease).matches();
     }
 
     /// An `inet_diag_req` for the sockets in a set of states.

@@ -20,6 +20,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// On addresses of the loopback network that nothing else uses. Needs root, as the guard has it.
 class TcpSocketsTest {
+    private static final int ESTABLISHED = 1;
+    private static final int FIN_WAIT1 = 4;
+    private static final int TIME_WAIT = 6;
+
     private record Pair(Socket client, Socket server) implements AutoCloseable {
         static Pair on(String address) throws IOException {
             try (var listening = new ServerSocket(0, 1, InetAddress.ofLiteral(address))) {
@@ -78,11 +82,22 @@ class TcpSocketsTest {
             killed.server().setSendBufferSize(200_000);
             killed.server().getOutputStream().write(new byte[150_000]);
             killed.server().close();
-            assertThat(sockets.destroyLeftovers(address, 10, true, () -> true)).isOne();
+            assertThat(sockets.destroyLeftovers(address, 10, true, () -> true))
+                    .isEqualTo(TcpSockets.isWanted(FIN_WAIT1, 0, true, System.getProperty("os.version")) ? 1 : 0);
             assertThat(sockets.destroyLeftovers(address, 10, true, () -> true)).isZero();
             surviving.server().getOutputStream().write('x');
             assertThat(surviving.client().getInputStream().read()).isEqualTo('x');
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5.14.0-503.el9.x86_64, false", "6.1.0-28-amd64, false", "6.10.14, false", "6.11.0, true",
+            "6.12.9+deb13-amd64, true", "7.0.1, true"})
+    void aClosedSocketIsLeftToItsTimersIfTheKernelCannotEndIt(String kernel, boolean ended) {
+        assertThat(TcpSockets.isWanted(FIN_WAIT1, 0, false, kernel)).isEqualTo(ended);
+        assertThat(TcpSockets.isWanted(FIN_WAIT1, 812, false, kernel)).as("after shutdown").isTrue();
+        assertThat(TcpSockets.isWanted(ESTABLISHED, 0, false, kernel)).as("not yet accepted").isTrue();
+        assertThat(TcpSockets.isWanted(TIME_WAIT, 0, true, kernel)).isTrue();
     }
 
     @Test
