@@ -129,7 +129,7 @@ public final class GuardExecutor {
                 leaseFiles, chores, log);
         needs = new Needs(machine.processes(), machine.addresses(), reaper,
                 new Lookout(MAX_PREREQUISITE_CHECKS, 1, FILE_TIMEOUT_NANOS, lease::timerNanos));
-        probes = new ResourceProbes(machine, examinations, chores, leaseFiles, reaper, FILE_TIMEOUT_NANOS,
+        probes = new ResourceProbes(machine, examinations, chores, leaseFiles, epochs, reaper, FILE_TIMEOUT_NANOS,
                 lease::timerNanos, log);
 
         addresses = new AddressControl(machine.addresses(), steps, stops, chores, lifetimeSeconds(profile), log);

@@ -87,12 +87,6 @@ abstract class PlaceTree implements Processes {
     }
 
     @Override
-    public final List<GroupEpoch> epochsOf(String group) throws IOException {
-        return directories(root, group + ".").stream().flatMap(name -> GroupEpoch.ofDirectory(name).stream())
-                .filter(of -> of.group().equals(group)).toList();
-    }
-
-    @Override
     public final List<String> joining(GroupEpoch of, String resource, Invocation invocation) throws IOException {
         return joining(place(of, resource), invocation);
     }
@@ -218,14 +212,8 @@ abstract class PlaceTree implements Processes {
     }
 
     static List<String> directories(Path in) throws IOException {
-        return directories(in, "");
-    }
-
-    private static List<String> directories(Path in, String prefix) throws IOException {
         var names = new ArrayList<String>();
-        // The name first: a stat of each entry would cost a full node milliseconds.
-        try (var entries = Files.newDirectoryStream(in,
-                entry -> entry.getFileName().toString().startsWith(prefix) && Files.isDirectory(entry))) {
+        try (var entries = Files.newDirectoryStream(in, Files::isDirectory)) {
             entries.forEach(entry -> names.add(entry.getFileName().toString()));
         } catch (NoSuchFileException e) {
             return List.of();

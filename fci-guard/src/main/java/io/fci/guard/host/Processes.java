@@ -74,9 +74,4 @@ public interface Processes extends Places {
         kill(of, resource);
         return !running(of, resource);
     }
-
-    /// The open epochs of one group.
-    default List<GroupEpoch> epochsOf(String group) throws IOException {
-        return open().stream().filter(of -> of.group().equals(group)).toList();
-    }
 }

@@ -28,7 +28,6 @@ class AuthorizationRuleTest {
             "Tunnels$Ends", "Freezers", "Gate", "Launch", "Signalable", "Child", "Service", "Examinations$Place",
             "Authorizer$Step", "Authorizer$Call");
     private static final Set<String> READS = Set.of("<init>", "anyRunning", "running", "resources", "members",
-            "epochsOf",
             "lackedMemory", "uncontained", "awaitedService", "followsSessions", "whenExamined", "requireLimit",
             "requireUnits", "requireInterface", "requirePort", "has", "marked", "target", "cutOff", "probe", "look",
             "awaitNews", "onRouteChange", "rest", "descriptors", "isFrozen", "isEmpty", "isNodeFrozen", "usesIoUring",

@@ -80,6 +80,11 @@ public final class EpochTable {
         return List.copyOf(open.values());
     }
 
+    /// A group has at most one open epoch.
+    public Optional<GroupEpoch> openOf(String group) {
+        return open.keySet().stream().filter(of -> of.group().equals(group)).findFirst();
+    }
+
     public int count() {
         return open.size();
     }

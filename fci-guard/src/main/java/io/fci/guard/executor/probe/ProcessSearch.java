@@ -1,6 +1,7 @@
 package io.fci.guard.executor.probe;
 
 import io.fci.guard.executor.service.PidFile;
+import io.fci.guard.host.GroupEpoch;
 import io.fci.guard.host.Processes;
 import io.fci.guard.protocol.HandsRequest;
 import java.io.File;
@@ -19,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -39,13 +40,13 @@ final class ProcessSearch {
     private static final String ANY_ENVIRONMENT = "\0any environment";
 
     private final Processes managed;
-    private final Supplier<Set<Integer>> supervised;
+    private final Function<String, Optional<GroupEpoch>> openEpoch;
+    private final Set<Integer> supervised;
     private final ProcessTable table;
 
     /// The processes that one search need not read. On the owner, a server may have hundreds of workers.
     private final class OwnProcesses implements ProcessTable.Filter {
         private final HandsRequest.Spawn program;
-        private final Set<Integer> children = supervised.get();
         private final Set<Integer> pids = new HashSet<>();
         private boolean hasMembers;
 
@@ -56,7 +57,7 @@ final class ProcessSearch {
         /// Most searches meet no other candidate, and so never list the cgroups.
         @Override
         public boolean accepts(int pid) throws IOException {
-            if (children.contains(pid)) {
+            if (supervised.contains(pid)) {
                 return true;
             }
             if (!hasMembers) {
@@ -67,8 +68,11 @@ final class ProcessSearch {
         }
     }
 
-    /// @param supervised the pids of the guard's own processes, which the search need not read
-    ProcessSearch(Processes managed, Supplier<Set<Integer>> supervised, ProcessTable table) {
+    /// @param openEpoch of a group; listing the cgroups would take time in proportion to their number
+    /// @param supervised the current pids of the guard's own processes, which the search need not read
+    ProcessSearch(Processes managed, Function<String, Optional<GroupEpoch>> openEpoch, Set<Integer> supervised,
+            ProcessTable table) {
+        this.openEpoch = openEpoch;
         this.table = table;
         this.supervised = supervised;
         this.managed = managed;
@@ -132,11 +136,8 @@ final class ProcessSearch {
     }
 
     private List<Integer> members(HandsRequest.Spawn program) throws IOException {
-        var members = new ArrayList<Integer>();
-        for (var of : managed.epochsOf(program.claim().group())) {
-            members.addAll(managed.members(of, program.resource()));
-        }
-        return members;
+        var epoch = openEpoch.apply(program.claim().group());
+        return epoch.isEmpty() ? List.of() : List.copyOf(managed.members(epoch.get(), program.resource()));
     }
 
     /// Reads each start time once, because a process may exit during the sort.

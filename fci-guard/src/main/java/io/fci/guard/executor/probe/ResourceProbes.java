@@ -1,6 +1,7 @@
 package io.fci.guard.executor.probe;
 
 import io.fci.guard.executor.ownership.Chores;
+import io.fci.guard.executor.ownership.EpochTable;
 import io.fci.guard.executor.ownership.LeaseExemption;
 import io.fci.guard.executor.ownership.LeaseFiles;
 import io.fci.guard.executor.process.Examinations;
@@ -68,14 +69,14 @@ public final class ResourceProbes {
     }
 
     public ResourceProbes(Machine machine, Examinations programs, Chores chores, LeaseFiles leaseFiles,
-            Reaper reaper, long timeoutNanos, LongSupplier timerClock, Log log) {
+            EpochTable epochs, Reaper reaper, long timeoutNanos, LongSupplier timerClock, Log log) {
         this.machine = machine;
         this.programs = programs;
         this.chores = chores;
         this.leaseFiles = leaseFiles;
         this.lookout = new Lookout(MAX_CONCURRENT, MAX_CONCURRENT, timeoutNanos, timerClock);
         this.table = new ProcessTable(log);
-        this.processes = new ProcessSearch(machine.processes(), reaper::pids, table);
+        this.processes = new ProcessSearch(machine.processes(), epochs::openOf, reaper.pids(), table);
         chores.after(0, "ending the probes of the previous guard", this::endLeftovers);
         chores.every(CATCH_UP_MILLIS, "process table", () -> {
             try {

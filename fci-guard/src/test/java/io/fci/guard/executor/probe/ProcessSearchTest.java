@@ -139,7 +139,7 @@ class ProcessSearchTest {
         var own = builder.start();
         try {
             assertThat(own.inputReader().readLine()).isNotNull();
-            return new ProcessSearch(processes, Set::of, table).identify(program);
+            return new ProcessSearch(processes, _ -> Optional.of(epoch), Set.of(), table).identify(program);
         } finally {
             own.getOutputStream().close();
             own.waitFor();
@@ -160,7 +160,7 @@ class ProcessSearchTest {
     }
 
     private ProcessSearch search() throws IOException {
-        return new ProcessSearch(LoopbackMachine.in(directory).processes(), Set::of, table);
+        return new ProcessSearch(LoopbackMachine.in(directory).processes(), _ -> Optional.empty(), Set.of(), table);
     }
 
     private static HandsRequest.Spawn program(List<String> command, String port, Optional<String> workingDirectory,
