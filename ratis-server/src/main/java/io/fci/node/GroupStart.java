@@ -33,7 +33,7 @@ record GroupStart(Deed.Open open, GroupTerms terms, List<Agent> agents, StartChe
     /// @return the result of the opening, then one for each start
     List<Work.Timed> run() {
         var claim = Residents.claim(open.step());
-        var prepared = withoutSlowProbes(prepare());
+        var prepared = beforeObstacle(withoutSlowProbes(prepare()));
         var requests = prepared.stream().flatMap(Optional::stream).toList();
         requests.stream().filter(ResourceStart.OfProcess.class::isInstance)
                 .forEach(request -> printed.starts(claim.group(), request.resource()));
@@ -65,21 +65,31 @@ record GroupStart(Deed.Open open, GroupTerms terms, List<Agent> agents, StartChe
     /// Ends before a resource that cannot start. Its own step then reports why.
     private List<Optional<ResourceStart>> prepare() {
         var prepared = new ArrayList<Optional<ResourceStart>>();
-        for (int i = 0; i < agents.size(); i++) {
-            var step = open.starts().get(i).step();
+        for (var agent : agents) {
             try {
-                if (check.obstacle(Residents.claim(step), step.resource(), false).isPresent()) {
-                    return prepared;
-                }
-                prepared.add(agents.get(i).prepareStart());
-            } catch (AgentFailed | HandsRefused e) {
-                return prepared;
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+                prepared.add(agent.prepareStart());
+            } catch (AgentFailed e) {
                 return prepared;
             }
         }
         return prepared;
+    }
+
+    /// Comes last, so that only the resources of this request are searched for, and as late as possible.
+    private List<Optional<ResourceStart>> beforeObstacle(List<Optional<ResourceStart>> prepared) {
+        return IntStream.range(0, prepared.size()).takeWhile(this::mayStart).mapToObj(prepared::get).toList();
+    }
+
+    private boolean mayStart(int index) {
+        var step = open.starts().get(index).step();
+        try {
+            return check.obstacle(Residents.claim(step), step.resource(), false).isEmpty();
+        } catch (HandsRefused e) {
+            return false; // The resource's own step reports why.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     /// A conflict probe takes 50 ms. It ends the request unless all other resources have to wait for it anyway.

@@ -40,7 +40,7 @@ public final class StartProbes implements StartCheck, AutoCloseable {
     private final NodeName self;
     private final Journal journal;
     private final ProcessProber processes;
-    private final SearchQueue searches = new SearchQueue(Duration.ofSeconds(1));
+    private final SearchQueue searches = new SearchQueue(Duration.ofMillis(250), Duration.ofSeconds(1));
     private final AtomicBoolean searchingEarly = new AtomicBoolean();
     private final Journal.Subscription subscription;
 
@@ -70,7 +70,8 @@ public final class StartProbes implements StartCheck, AutoCloseable {
     private Optional<String> findBeforeFirstStart(GroupClaim claim, Group group, ResourceSpec resource)
             throws InterruptedException {
         try {
-            return searches.run(() -> processes.findWithoutPidFile(claim, group, resource));
+            return searches.run(group.spec().priority(), claim.group(),
+                    () -> processes.findWithoutPidFile(claim, group, resource));
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("Starting without a search for a second process: group={} resource={} error={}", claim.group(),
                     resource.name(), e.getCause() == null ? "no answer in time" : e.getCause().getMessage());
