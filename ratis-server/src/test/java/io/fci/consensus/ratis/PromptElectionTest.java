@@ -1,5 +1,6 @@
 package io.fci.consensus.ratis;
 
+import static io.fci.testing.TestTimeouts.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.consensus.ratis.settings.CannotStart;
@@ -21,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// The timers of Ratis take days here, so an election that waits for one of them never ends.
 @Tag("thorough")
 class PromptElectionTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    /// A longer stall of the test would cost the leader its role.
+    private static final Duration TIMEOUT = Duration.ofMillis(scaled(2_000));
     private static final Duration NEVER = Duration.ofDays(7);
     private static final Timing TIMING = new Timing(TIMEOUT, NEVER, NEVER.dividedBy(2), NEVER, NEVER, TIMEOUT,
             Duration.ofSeconds(10), Duration.ofSeconds(2), Duration.ofSeconds(5));
@@ -66,6 +68,7 @@ class PromptElectionTest {
         lab.wires().silence(LEADER, FIRST);
         reportOverdue(FIRST);
         Lab.await("it has been refused by the follower that hears the leader", () -> !hasLeader(FIRST));
+        Lab.stays("the leader", TIMEOUT.toMillis() / 2, () -> leads(LEADER));
         lab.wires().cut(LEADER);
         Lab.await("it leads", () -> leads(FIRST));
     }
@@ -93,7 +96,8 @@ class PromptElectionTest {
         long term = lab.node(LEADER).leadership().term();
         reportOverdue(FIRST, LEADER);
         lab.node(SECOND).overdue(FIRST);
-        Lab.stays("the term", 1_500, () -> leads(LEADER) && lab.node(FIRST).leadership().term() == term);
+        Lab.stays("the term", TIMEOUT.toMillis() * 3 / 2,
+                () -> leads(LEADER) && lab.node(FIRST).leadership().term() == term);
     }
 
     @Test

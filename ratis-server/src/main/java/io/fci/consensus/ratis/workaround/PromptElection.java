@@ -15,6 +15,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.Timestamp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +64,8 @@ public final class PromptElection {
             // The first voter waits too: after a pause of this machine, the leader's heartbeats have yet to be read.
             Thread.sleep(delay);
             int rounds = 0;
-            for (long polls = limit.dividedBy(POLL); polls > 0 && !hasOtherLeader(division, suspect, term); polls--) {
+            var begin = Timestamp.currentTime();
+            while (begin.elapsedTimeMs() < limit.toMillis() && !hasOtherLeader(division, suspect, term)) {
                 if (campaignIfDue(division, suspect, delay) && ++rounds == 1) {
                     LOG.info("Started an election, because heartbeats are overdue: node={} term={}", node,
                             division.getInfo().getCurrentTerm());

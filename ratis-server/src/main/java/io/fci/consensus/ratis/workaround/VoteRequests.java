@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -16,6 +18,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.util.Timestamp;
 
 /// Sends a candidate's vote requests, and ends those that would only prolong the election. Thread-safe.
 ///
@@ -32,8 +35,9 @@ final class VoteRequests {
     private static final long POLL_MILLIS = 5;
 
     private final List<Suspicion> suspicions = new CopyOnWriteArrayList<>();
+    private final Map<RaftPeerId, Timestamp> lastReplies = new ConcurrentHashMap<>();
 
-    /// Requests to `peer` are abandoned after `timeout`.
+    /// Requests to `peer` are abandoned after `timeout`, if another voter has answered.
     record Suspicion(RaftPeerId peer, Duration timeout) {}
 
     /// Also applies to requests that are in progress.
@@ -51,16 +55,20 @@ final class VoteRequests {
         var peer = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
         boolean campaigning = division.getInfo().isCandidate();
         var call = new FutureTask<>(() -> sendWithRetry(division, peer, request, transport));
-        Thread.ofVirtual().name("raft-vote-" + peer).start(call);
+        var sent = Timestamp.currentTime();
+        // A virtual thread would wait behind those of the groups, which are busiest in a failover.
+        Thread.ofPlatform().daemon().name("raft-vote-" + peer).start(call);
         try {
             for (long waitedMillis = POLL_MILLIS;; waitedMillis += POLL_MILLIS) {
                 try {
-                    return call.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                    var reply = call.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                    lastReplies.put(peer, Timestamp.currentTime());
+                    return reply;
                 } catch (TimeoutException e) {
                     if (campaigning && !division.getInfo().isCandidate()) {
                         throw new IOException("this node is no longer a candidate");
                     }
-                    requireUnsuspected(peer, waitedMillis);
+                    requireUnsuspected(peer, sent, waitedMillis);
                 }
             }
         } catch (ExecutionException e) {
@@ -73,12 +81,20 @@ final class VoteRequests {
         }
     }
 
-    private void requireUnsuspected(RaftPeerId peer, long waitedMillis) throws IOException {
+    /// While no other voter answers, only the suspect's vote can win the round, and it may just be slow. Another thread
+    /// of the same round may have got its reply before this one began.
+    private void requireUnsuspected(RaftPeerId peer, Timestamp sent, long waitedMillis) throws IOException {
         for (var suspicion : suspicions) {
-            if (suspicion.peer().equals(peer) && waitedMillis >= suspicion.timeout().toMillis()) {
+            if (suspicion.peer().equals(peer) && waitedMillis >= suspicion.timeout().toMillis()
+                    && anotherHasReplied(peer, sent.addTimeMs(-suspicion.timeout().toMillis()))) {
                 throw new IOException(peer + " sends no heartbeats and did not answer within " + waitedMillis + " ms");
             }
         }
+    }
+
+    private boolean anotherHasReplied(RaftPeerId peer, Timestamp since) {
+        return lastReplies.entrySet().stream()
+                .anyMatch(reply -> !reply.getKey().equals(peer) && reply.getValue().compareTo(since) >= 0);
     }
 
     private static RequestVoteReplyProto sendWithRetry(RaftServer.Division division, RaftPeerId peer,
