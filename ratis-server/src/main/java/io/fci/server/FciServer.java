@@ -88,6 +88,7 @@ import io.fci.resource.ocf.AgentsOfNodes;
 import io.fci.resource.ocf.InstalledAgents;
 import io.fci.resource.ocf.OcfAgentsService;
 import io.fci.resource.systemd.UnitStates;
+import io.fci.server.warmup.FailoverPause;
 import io.fci.server.warmup.Rehearsal;
 import io.fci.setup.daemon.CertificateRenewal;
 import io.fci.setup.daemon.SetupServices;
@@ -135,6 +136,7 @@ public final class FciServer implements AutoCloseable {
     private final NodeFileWatcher nodeFile;
     private final boolean rehearses;
     private final Clock clock = new SystemClock();
+    private final FailoverPause warmUpPause = new FailoverPause(clock);
     /// For timeouts that must not count a suspension.
     private final PausableClock timers = new PausableClock(clock);
     private final FatalExit ending = new FatalExit();
@@ -311,6 +313,7 @@ public final class FciServer implements AutoCloseable {
         var trimmer = keep(HeapTrimmer.start(() -> journal.state().revision(), clock));
         news.onOverdue(node -> {
             trimmer.suspendForFailover();
+            warmUpPause.begin();
             journal.overdue(node);
             network.neighbours().earlyProbes().overdue(node);
         });
@@ -519,7 +522,7 @@ public final class FciServer implements AutoCloseable {
         try {
             Thread.sleep(rehearses ? Duration.ZERO : WARM_UP_DELAY);
 
-            Rehearsal.play(clock, REHEARSAL);
+            Rehearsal.play(clock, REHEARSAL, warmUpPause);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {

@@ -46,9 +46,11 @@ public final class Rehearsal {
 
     private final Clock clock;
     private final long endNanos;
+    private final FailoverPause pause;
     private final JournalInMemory journal = new JournalInMemory(SELF);
 
-    private Rehearsal(Clock clock, Duration longest) {
+    private Rehearsal(Clock clock, Duration longest, FailoverPause pause) {
+        this.pause = pause;
         this.clock = clock;
         this.endNanos = clock.monotonicNanos() + longest.toNanos();
     }
@@ -57,9 +59,9 @@ public final class Rehearsal {
     ///
     /// @param longest when it is given up; a machine that is very busy has better things to do
     /// @return whether it came to its end
-    public static boolean play(Clock clock, Duration longest) {
+    public static boolean play(Clock clock, Duration longest, FailoverPause pause) {
         long began = clock.monotonicNanos();
-        var rehearsal = new Rehearsal(clock, longest);
+        var rehearsal = new Rehearsal(clock, longest, pause);
         try {
             rehearsal.all();
             LOG.info("JVM warm-up finished: elapsed_ms={}", (clock.monotonicNanos() - began) / 1_000_000);
@@ -110,6 +112,7 @@ public final class Rehearsal {
     }
 
     private void decide(Command command) {
+        pause.await(endNanos);
         var outcome = journal.propose(Proposal.of(command)).join();
         LOG.debug("Applied a warm-up command: command={} outcome={}", command, outcome);
     }

@@ -7,13 +7,15 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class RehearsalTest {
+    private final SystemClock clock = new SystemClock();
+
     @Test
     void theGroupComesGoesAndComesBackToTheEnd() {
-        assertThat(Rehearsal.play(new SystemClock(), Duration.ofMinutes(1))).isTrue();
+        assertThat(Rehearsal.play(clock, Duration.ofMinutes(1), new FailoverPause(clock))).isTrue();
     }
 
     @Test
     void itIsGivenUpWhenItsTimeIsOver() {
-        assertThat(Rehearsal.play(new SystemClock(), Duration.ZERO)).isFalse();
+        assertThat(Rehearsal.play(clock, Duration.ZERO, new FailoverPause(clock))).isFalse();
     }
 }

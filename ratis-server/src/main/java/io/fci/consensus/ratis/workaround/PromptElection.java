@@ -87,8 +87,9 @@ public final class PromptElection {
         return leader != null && (!leader.equals(suspect) || division.getInfo().getCurrentTerm() > term);
     }
 
-    /// @param delay this node's turns. It waits that long after a failed round, and after a granted pre-vote. While it
-    ///        knows the leader, the election timeout takes the place of the first turn
+    /// @param delay this node's turns. While it knows the leader, the election timeout takes the place of the first.
+    ///        After a failed round or a granted pre-vote, voters are two turns apart: a round that split the vote was
+    ///        slow, and the next would overlap again
     private boolean campaignIfDue(RaftServer.Division division, RaftPeerId suspect, Duration delay) {
         // The timer of Ratis makes the same check and transition under this lock.
         synchronized (division) {
@@ -99,7 +100,7 @@ public final class PromptElection {
                 return false;
             }
             var silence = TimeDuration.valueOf(
-                    delay.plus(leader == null ? Duration.ZERO : electionTimeout.minus(turn)).toMillis(),
+                    delay.plus(leader == null ? delay.minus(turn) : electionTimeout.minus(turn)).toMillis(),
                     TimeUnit.MILLISECONDS);
             boolean due = ((Optional<?>) Method.FOLLOWER_STATE.call(Field.ROLE_INFO.of(division)))
                     .filter(follower -> (Boolean) Method.IS_ELECTION_DUE.call(follower, silence)).isPresent();
