@@ -9,6 +9,7 @@ import io.fci.resource.AgentFailed;
 import io.fci.resource.logs.Printed;
 import io.fci.transport.guard.Hands;
 import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.ProcessQuery;
 import io.fci.transport.guard.ResourceStart;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,14 +34,14 @@ record GroupStart(Deed.Open open, GroupTerms terms, List<Agent> agents, StartChe
     /// @return the result of the opening, then one for each start
     List<Work.Timed> run() {
         var claim = Residents.claim(open.step());
-        var prepared = beforeObstacle(withoutSlowProbes(prepare()));
+        var prepared = withoutSlowProbes(prepare());
         var requests = prepared.stream().flatMap(Optional::stream).toList();
         requests.stream().filter(ResourceStart.OfProcess.class::isInstance)
                 .forEach(request -> printed.starts(claim.group(), request.resource()));
         var results = new ArrayList<Work.Timed>();
         Result remaining = new Result.Deferred(false);
         try {
-            var outcomes = hands.openAndStart(claim, terms, requests).iterator();
+            var outcomes = hands.openAndStart(claim, terms, requests, searches(prepared.size())).iterator();
             results.add(new Work.Timed(Result.done(), 0));
             for (int i = 0; i < prepared.size() && (prepared.get(i).isEmpty() || outcomes.hasNext()); i++) {
                 var outcome = prepared.get(i).isPresent() ? outcomes.next() : NO_REQUEST;
@@ -75,21 +76,10 @@ record GroupStart(Deed.Open open, GroupTerms terms, List<Agent> agents, StartChe
         return prepared;
     }
 
-    /// Comes last, so that only the resources of this request are searched for, and as late as possible.
-    private List<Optional<ResourceStart>> beforeObstacle(List<Optional<ResourceStart>> prepared) {
-        return IntStream.range(0, prepared.size()).takeWhile(this::mayStart).mapToObj(prepared::get).toList();
-    }
-
-    private boolean mayStart(int index) {
-        var step = open.starts().get(index).step();
-        try {
-            return check.obstacle(Residents.claim(step), step.resource(), false).isEmpty();
-        } catch (HandsRefused e) {
-            return false; // The resource's own step reports why.
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+    /// The guard runs them, because in a large failover this daemon gets too little CPU time for a request per process.
+    private List<ProcessQuery> searches(int starts) {
+        return open.starts().stream().limit(starts).map(start -> start.step())
+                .flatMap(step -> check.search(Residents.claim(step), step.resource()).stream()).toList();
     }
 
     /// A conflict probe takes 50 ms. It ends the request unless all other resources have to wait for it anyway.

@@ -3,6 +3,7 @@ package io.fci.node;
 import io.fci.core.state.ResourceSpec;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.ProcessQuery;
 import java.util.Optional;
 
 /// Runs just before a resource starts on this node.
@@ -13,4 +14,9 @@ public interface StartCheck {
     /// @return why the start must fail; empty if it may go ahead
     Optional<String> obstacle(GroupClaim claim, ResourceSpec resource, boolean again)
             throws HandsRefused, InterruptedException;
+
+    /// For a start together with its group: the search that the guard runs in place of [#obstacle]. Does not block.
+    default Optional<ProcessQuery> search(GroupClaim claim, ResourceSpec resource) {
+        return Optional.empty();
+    }
 }

@@ -10,15 +10,20 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Command.Report;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
+import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.ResourceState;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.Overlooked;
 import io.fci.core.wording.Wording;
 import io.fci.server.Station;
+import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.HandsRefused.Reason;
+import io.fci.transport.guard.MainProcess;
+import io.fci.transport.guard.ProcessQuery;
 import io.fci.transport.guard.Remaining;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -60,8 +65,19 @@ class MonitorTest {
 
     @Test
     void aProcessDoesNotStartBesideACopyThatTheProbesHaveMissed() {
-        station.monitor.beforeStart((_, resource, _) -> Optional.of("n1 runs it outside of the group")
-                .filter(_ -> resource.name().equals(new ResourceName("web"))));
+        station.monitor.beforeStart(new StartCheck() {
+            @Override
+            public Optional<String> obstacle(GroupClaim claim, ResourceSpec resource, boolean again) {
+                return search(claim, resource).map(_ -> "n1 runs it outside of the group");
+            }
+
+            @Override
+            public Optional<ProcessQuery> search(GroupClaim claim, ResourceSpec resource) {
+                var program = new MainProcess(List.of("/bin/web"), Map.of(), Optional.empty(), Optional.empty());
+                return Optional.of(new ProcessQuery("web", program, List.of()))
+                        .filter(_ -> resource.name().equals(new ResourceName("web")));
+            }
+        });
         station.up().create();
         station.await("the start has failed", () -> reports().stream().anyMatch(each -> each.startsWith("web fail")));
         assertThat(station.hands.done()).noneMatch(request -> request.startsWith("spawn"));

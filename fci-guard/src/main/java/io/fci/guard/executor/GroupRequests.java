@@ -14,6 +14,7 @@ import io.fci.guard.executor.ownership.Requester;
 import io.fci.guard.executor.ownership.StartBurst;
 import io.fci.guard.executor.ownership.StopResult;
 import io.fci.guard.executor.ownership.StopSteps;
+import io.fci.guard.executor.probe.ResourceProbes;
 import io.fci.guard.executor.process.Examinations;
 import io.fci.guard.executor.suspension.Suspension;
 import io.fci.guard.host.RefusedException;
@@ -21,6 +22,7 @@ import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
 import io.fci.guard.protocol.HandsRequest;
+import io.fci.guard.protocol.ProbeRequest;
 import io.fci.guard.protocol.SecretValues;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,7 +38,7 @@ import java.util.function.Consumer;
 record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pending, DaemonChange daemonChange,
         AuthorizedSteps steps, StopSteps stops, ResourceStarts starts, StopActions stopActions,
         Examinations examinations, AddressControl addresses, CleanupRecords records, LeaseFiles leaseFiles,
-        Suspension suspension, FencingMechanisms fencing, StartBurst burst) {
+        Suspension suspension, FencingMechanisms fencing, StartBurst burst, ResourceProbes probes) {
     private static final int LOCK_SECONDS = 5;
     private static final HandsAnswer DONE = new HandsAnswer.Done();
 
@@ -96,14 +98,29 @@ record GroupRequests(RequestQueue queue, Authority authority, PendingStarts pend
     private void openAndStart(HandsRequest.OpenAndStart request, Requester from, Consumer<HandsAnswer> answer) {
         var sequence = new ArrayList<StepSequence.Step>(List.of(reply -> submit(request.open(), from, reply)));
         var registrations = new ArrayList<PendingStarts.Start>();
+        var searches = request.searches();
         for (var each : request.starts()) {
             // Registered on arrival, so that a later stop also cancels a start whose turn has not come.
             var registration = pending.register(each.claim(), each.resource());
             registrations.add(registration);
-            sequence.add(reply -> start(each, registration, true, new Call(this, each.claim(), from, reply)));
+            StepSequence.Step step = reply -> start(each, registration, true,
+                    new Call(this, each.claim(), from, reply));
+            if (each instanceof HandsRequest.Spawn && !searches.isEmpty()) {
+                step = after(searches, step);
+                searches = List.of();
+            }
+            sequence.add(step);
         }
         StepSequence.run(sequence, authority.lease()::timerNanos,
                 answer.andThen(_ -> registrations.forEach(PendingStarts.Start::answered)));
+    }
+
+    /// Outside the epoch's lock, so that no stop waits for a search.
+    private StepSequence.Step after(List<ProbeRequest.FindProcess> searches, StepSequence.Step step) {
+        return answer -> queue.submit("a search before a start", reply -> {
+            probes.requireNoSecondProcess(searches);
+            step.submit(reply);
+        }, answer);
     }
 
     private void start(HandsRequest.Start request, PendingStarts.Start registration, boolean combined, Call call) {

@@ -144,7 +144,7 @@ public final class GuardExecutor {
                 new TunnelControl(machine.tunnels(), addresses, processes, steps), reaper, leaseFiles, kills, outputs,
                 events);
         requests = new GroupRequests(queue, authority, new PendingStarts(), daemonChange, steps, stops, starts,
-                stopActions, examinations, addresses, records, leaseFiles, suspension, fencing, burst);
+                stopActions, examinations, addresses, records, leaseFiles, suspension, fencing, burst, probes);
 
         chores.every(KEEP_MILLIS, "keeper", () -> forEachOpen(addresses::keep));
         chores.every(KILL_RECORDS_MILLIS, "kill records", kills::poll);

@@ -54,8 +54,10 @@ public final class GuardCodec {
                         r.roster());
             case HandsRequest.TakeOver r -> out.tag(12).i64(r.incarnation()).i32(r.from());
             case HandsRequest.Open r -> r.terms().write(claim(out.tag(2), r.claim()));
-            case HandsRequest.OpenAndStart r ->
-                r.open().terms().write(claim(out.tag(13).list(r.starts(), GuardCodec::request), r.claim()));
+            case HandsRequest.OpenAndStart r -> {
+                out.tag(13).list(r.starts(), GuardCodec::request).list(r.searches(), GuardCodec::search);
+                r.open().terms().write(claim(out, r.claim()));
+            }
             case HandsRequest.Spawn r -> {
                 spawn(out.tag(3), r);
                 // Not part of an Examine, whose format the cleanup records of an earlier release share.
@@ -123,7 +125,9 @@ public final class GuardCodec {
             case 3, 6 -> start(tag, in);
             case 13 -> {
                 List<HandsRequest.Start> starts = in.list(GuardCodec::start);
-                yield new HandsRequest.OpenAndStart(new HandsRequest.Open(claim(in), GroupTerms.read(in)), starts);
+                List<ProbeRequest.FindProcess> searches = in.list(GuardCodec::search);
+                yield new HandsRequest.OpenAndStart(new HandsRequest.Open(claim(in), GroupTerms.read(in)), starts,
+                        searches);
             }
             case 96 -> {
                 int limit = in.i32();
@@ -161,7 +165,7 @@ public final class GuardCodec {
         switch (request) {
             case ProbeRequest.FindAddress r -> out.tag(1).text(r.literal());
             case ProbeRequest.FindMount r -> storage(out.tag(2), r);
-            case ProbeRequest.FindProcess r -> spawn(out.tag(3).list(r.fingerprints(), Packer::text), r.program());
+            case ProbeRequest.FindProcess r -> search(out.tag(3), r);
             case ProbeRequest.IdentifyProcess r -> spawn(out.tag(10), r.program());
             case ProbeRequest.IdentifyListeners r -> spawn(out.tag(11), r.program());
             case ProbeRequest.FindUncontained r -> out.tag(4).text(r.group()).text(r.resource());
@@ -172,6 +176,15 @@ public final class GuardCodec {
             case ProbeRequest.FindLinkFault r -> out.tag(8).text(r.name());
             case ProbeRequest.Ping r -> out.tag(9).text(r.literal()).i32(r.limitMillis());
         }
+    }
+
+    private static void search(Packer out, ProbeRequest.FindProcess r) {
+        spawn(out.list(r.fingerprints(), Packer::text), r.program());
+    }
+
+    private static ProbeRequest.FindProcess search(Unpacker in) throws WireException {
+        var fingerprints = in.list(Unpacker::text);
+        return new ProbeRequest.FindProcess(spawn(in), fingerprints);
     }
 
     private static void storage(Packer out, ProbeRequest.FindMount r) {
@@ -186,10 +199,7 @@ public final class GuardCodec {
         return switch (in.tag()) {
             case 1 -> new ProbeRequest.FindAddress(in.text());
             case 2 -> storage(in);
-            case 3 -> {
-                var fingerprints = in.list(Unpacker::text);
-                yield new ProbeRequest.FindProcess(spawn(in), fingerprints);
-            }
+            case 3 -> search(in);
             case 4 -> new ProbeRequest.FindUncontained(in.text(), in.text());
             case 5 -> {
                 int limit = in.i32();

@@ -83,8 +83,18 @@ public sealed interface HandsRequest {
     /// Opens the epoch, then performs the starts in order until one is refused. Each step is authorised, held and
     /// cancelled like a request of its own. A start whose files do not answer at once is refused with BUSY.
     /// Answered with [HandsAnswer.Steps].
-    record OpenAndStart(Open open, List<Start> starts) implements Claimed {
+    ///
+    /// @param searches run just before the first process starts. Unless all of them end at once and find nothing,
+    ///        that start is refused with the fact [#NOT_ATTEMPTED]
+    record OpenAndStart(Open open, List<Start> starts, List<ProbeRequest.FindProcess> searches) implements Claimed {
+        public static final String NOT_ATTEMPTED = "not_attempted";
+
+        public OpenAndStart(Open open, List<Start> starts) {
+            this(open, starts, List.of());
+        }
+
         public OpenAndStart {
+            searches = List.copyOf(searches);
             starts = List.copyOf(starts);
             if (starts.stream().anyMatch(start -> !start.claim().equals(open.claim()))) {
                 throw new IllegalArgumentException("a start belongs to another epoch than " + open.claim());

@@ -165,7 +165,9 @@ class WirePropertyTest {
                 Arbitraries.integers().between(0, 2)).as((request, terms, count) -> {
                     var start = (HandsRequest.Start) request;
                     return new HandsRequest.OpenAndStart(new HandsRequest.Open(start.claim(), terms),
-                            Collections.nCopies(count, start));
+                            Collections.nCopies(count, start), start instanceof HandsRequest.Spawn program
+                                    ? Collections.nCopies(count, new ProbeRequest.FindProcess(program, List.of("0a:1")))
+                                    : List.of());
                 });
         return Arbitraries.oneOf(adopt, spawn, stoppable, combined, examine, add, probe, tunnel,
                 Combinators.combine(claims(), groupTerms()).as(HandsRequest.Open::new),

@@ -12,6 +12,7 @@ import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.GuardProbes;
 import io.fci.transport.guard.HandsRefused;
 import io.fci.transport.guard.MainProcess;
+import io.fci.transport.guard.ProcessQuery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,17 +42,25 @@ final class ProcessProber {
 
     /// @return text that follows the node's name
     Optional<String> find(GroupClaim claim, Group group, ResourceSpec resource) throws HandsRefused {
-        return guard.findProcess(claim, resource.name().value(), program(resource), identities(group, resource.name()));
+        return guard.findProcess(claim, query(group, resource));
+    }
+
+    static ProcessQuery query(Group group, ResourceSpec resource) {
+        return new ProcessQuery(resource.name().value(), program(resource), identities(group, resource.name()));
+    }
+
+    Optional<String> findWithoutPidFile(GroupClaim claim, Group group, ResourceSpec resource) throws HandsRefused {
+        return guard.findProcess(claim, queryWithoutPidFile(group, resource));
     }
 
     /// A pid file on storage that has just been mounted is the former owner's, and names any process here.
-    Optional<String> findWithoutPidFile(GroupClaim claim, Group group, ResourceSpec resource) throws HandsRefused {
+    static ProcessQuery queryWithoutPidFile(Group group, ResourceSpec resource) {
         var program = program(resource);
         // Without its pid file, only the directory tells a forking daemon from another instance.
         var beginning = program.beginning() instanceof Beginning.Forked(var pidFile) && pidFile.isPresent()
                 ? new Beginning.Started()
                 : program.beginning();
-        return guard.findProcess(claim, resource.name().value(), new MainProcess(program.argv(), program.environment(),
+        return new ProcessQuery(resource.name().value(), new MainProcess(program.argv(), program.environment(),
                 program.user(), program.directory(), beginning, program.terms()), identities(group, resource.name()));
     }
 

@@ -16,6 +16,7 @@ import io.fci.node.StartCheck;
 import io.fci.transport.guard.GroupClaim;
 import io.fci.transport.guard.GuardProbes;
 import io.fci.transport.guard.HandsRefused;
+import io.fci.transport.guard.ProcessQuery;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -54,9 +55,7 @@ public final class StartProbes implements StartCheck, AutoCloseable {
     @Override
     public Optional<String> obstacle(GroupClaim claim, ResourceSpec resource, boolean again)
             throws HandsRefused, InterruptedException {
-        var group = journal.state().group(new GroupName(claim.group()))
-                .filter(its -> ProbeResults.isWatchedOn(its, resource.name(), self)
-                        && its.spec().resources().contains(resource));
+        var group = watching(claim, resource);
         if (group.isEmpty()) {
             return Optional.empty();
         }
@@ -64,6 +63,19 @@ public final class StartProbes implements StartCheck, AutoCloseable {
                 ? processes.findBesideOwn(claim, group.get(), resource)
                 : findBeforeFirstStart(claim, group.get(), resource);
         return found.map(text -> self + " " + text);
+    }
+
+    @Override
+    public Optional<ProcessQuery> search(GroupClaim claim, ResourceSpec resource) {
+        return watching(claim, resource).map(group -> ProbeResults.isActiveOn(group, resource.name(), self)
+                ? ProcessProber.query(group, resource)
+                : ProcessProber.queryWithoutPidFile(group, resource));
+    }
+
+    private Optional<Group> watching(GroupClaim claim, ResourceSpec resource) {
+        return journal.state().group(new GroupName(claim.group()))
+                .filter(group -> ProbeResults.isWatchedOn(group, resource.name(), self)
+                        && group.spec().resources().contains(resource));
     }
 
     /// The last periodic probe found nothing, so a search that hangs or fails must not keep the service down.

@@ -267,12 +267,13 @@ public final class GuardLink implements Hands, AutoCloseable {
     }
 
     @Override
-    public List<ResourceStart.Outcome> openAndStart(GroupClaim claim, GroupTerms terms, List<ResourceStart> starts)
-            throws HandsRefused {
+    public List<ResourceStart.Outcome> openAndStart(GroupClaim claim, GroupTerms terms, List<ResourceStart> starts,
+            List<ProcessQuery> searches) throws HandsRefused {
         final List<HandsAnswer.Step> steps;
         try {
             steps = call(() -> new HandsRequest.OpenAndStart(new HandsRequest.Open(claim.wire(), terms),
-                    starts.stream().map(start -> wire(claim, start)).toList()), HandsAnswer.Steps.class).steps();
+                    starts.stream().map(start -> wire(claim, start)).toList(),
+                    searches.stream().map(search -> search.wire(claim)).toList()), HandsAnswer.Steps.class).steps();
         } catch (HandsRefused e) {
             if (e.reason() != HandsRefused.Reason.INVALID) {
                 throw e;
@@ -282,10 +283,16 @@ public final class GuardLink implements Hands, AutoCloseable {
             return List.of();
         }
         checked(steps.getFirst().answer());
-        return steps.stream().skip(1).map(step -> new ResourceStart.Outcome(
+        return steps.stream().skip(1).takeWhile(GuardLink::wasAttempted).map(step -> new ResourceStart.Outcome(
                 step.answer() instanceof HandsAnswer.Spawned(var pid) ? pid : 0,
                 step.answer() instanceof HandsAnswer.Refused refused ? Optional.of(refusal(refused)) : Optional.empty(),
                 step.millis())).toList();
+    }
+
+    /// Otherwise the resource's stop command would run, perhaps against the process that the search has found.
+    private static boolean wasAttempted(HandsAnswer.Step step) {
+        return !(step.answer() instanceof HandsAnswer.Refused refused
+                && refused.facts().containsKey(HandsRequest.OpenAndStart.NOT_ATTEMPTED));
     }
 
     @Override

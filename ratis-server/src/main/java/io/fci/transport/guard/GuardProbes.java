@@ -70,9 +70,8 @@ public final class GuardProbes {
     }
 
     /// @param fingerprints results of [#identifyProcess] and [#identifyListeners] on any node
-    public Optional<String> findProcess(GroupClaim claim, String resource, MainProcess program,
-            List<String> fingerprints) throws HandsRefused {
-        return find(() -> new ProbeRequest.FindProcess(GuardLink.wire(claim, resource, program), fingerprints));
+    public Optional<String> findProcess(GroupClaim claim, ProcessQuery query) throws HandsRefused {
+        return find(() -> query.wire(claim));
     }
 
     /// The fingerprint of the running resource; empty if its configured command identifies it.

@@ -97,13 +97,17 @@ public interface Hands {
     /// Opens the claim, then performs the starts in order until one is refused. A guard gets a single request for that,
     /// and measures each start. The caller repeats those that were not attempted.
     ///
+    /// @param searches unless a guard finds no second process at once, it attempts no start of a process
     /// @return the outcomes of the starts that were attempted; only the last can be a refusal
     /// @throws HandsRefused if the claim was not opened, or the outcome of all steps is unknown
-    default List<ResourceStart.Outcome> openAndStart(GroupClaim claim, GroupTerms terms, List<ResourceStart> starts)
-            throws HandsRefused {
+    default List<ResourceStart.Outcome> openAndStart(GroupClaim claim, GroupTerms terms, List<ResourceStart> starts,
+            List<ProcessQuery> searches) throws HandsRefused {
         open(claim, terms);
         var outcomes = new ArrayList<ResourceStart.Outcome>();
         for (var start : starts) {
+            if (start instanceof ResourceStart.OfProcess && !searches.isEmpty()) {
+                break;
+            }
             long pid = 0;
             var refusal = Optional.<HandsRefused>empty();
             try {

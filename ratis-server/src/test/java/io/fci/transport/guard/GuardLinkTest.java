@@ -102,7 +102,7 @@ class GuardLinkTest {
     @Test
     void aGroupStartsWithOneRequest() throws Exception {
         var call = async(() -> link.openAndStart(ORDERS, GroupTerms.KILL_AT_EXPIRY,
-                List.of(process("a", 1), process("b", 1), process("c", 1))));
+                List.of(process("a", 1), process("b", 1), process("c", 1)), List.of()));
         var sent = request();
         assertThat(((HandsRequest.OpenAndStart) sent.request()).starts()).map(HandsRequest.Start::resource)
                 .containsExactly("a", "b", "c");
@@ -115,9 +115,24 @@ class GuardLinkTest {
     }
 
     @Test
+    void aStartThatASearchPreventedHasNoOutcomeAndSoNeedsNoStop() throws Exception {
+        var start = (ResourceStart.OfProcess) process("a", 1);
+        var call = async(() -> link.openAndStart(ORDERS, GroupTerms.KILL_AT_EXPIRY, List.of(start),
+                List.of(new ProcessQuery("a", start.process(), List.of("0a:1")))));
+        var sent = request();
+        assertThat(((HandsRequest.OpenAndStart) sent.request()).searches()).singleElement()
+                .satisfies(search -> assertThat(search.fingerprints()).containsExactly("0a:1"));
+        var found = new HandsAnswer.Refused(HandsReason.BUSY, "this node runs it",
+                Map.of(HandsRequest.OpenAndStart.NOT_ATTEMPTED, "true"));
+        send(new ToDaemon.Reply(sent.id(), new HandsAnswer.Steps(
+                List.of(new HandsAnswer.Step(new HandsAnswer.Done(), 1), new HandsAnswer.Step(found, 2)))));
+        assertThat((List<?>) call.get(scaled(30), TimeUnit.SECONDS)).isEmpty();
+    }
+
+    @Test
     void startsThatExceedOneMessageAreLeftToRequestsOfTheirOwn() throws Exception {
         var call = async(() -> link.openAndStart(ORDERS, GroupTerms.KILL_AT_EXPIRY,
-                List.of(process("a", 3), process("b", 3))));
+                List.of(process("a", 3), process("b", 3)), List.of()));
         var sent = request();
         assertThat(sent.request()).isInstanceOf(HandsRequest.Open.class);
         send(new ToDaemon.Reply(sent.id(), new HandsAnswer.Done()));

@@ -30,6 +30,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -41,6 +43,9 @@ public final class ResourceProbes {
     private static final long PROBE_EPOCH = Long.MAX_VALUE;
     /// As many as the daemon runs: its rounds, and the probes before a release or a start.
     private static final int MAX_CONCURRENT = 48;
+    /// More would only take turns on the CPUs, and then exceed their time.
+    private static final int MAX_START_SEARCHES = 2;
+    private static final int START_QUEUE_SECONDS = 2;
     /// Processes that hang on dead storage cannot be killed, and a repeated probe must not pile them up.
     private static final int MAX_UNFINISHED_RUNS = 32;
     private static final int REMOVE_DELAY_MILLIS = 200;
@@ -59,6 +64,7 @@ public final class ResourceProbes {
     private final Lookout lookout;
     private final ProcessTable table;
     private final ProcessSearch processes;
+    private final Semaphore startSearches = new Semaphore(MAX_START_SEARCHES, true);
     private final AtomicBoolean maintenancePending = new AtomicBoolean();
     /// The number of runs that may still have processes, by group and resource.
     private final Map<List<String>, Integer> unfinished = new HashMap<>();
@@ -139,6 +145,44 @@ public final class ResourceProbes {
             case ProbeRequest.Ping(var literal, var limitMillis) -> reply.accept(said(ping(literal, limitMillis)));
             case ProbeRequest.Run(var command) -> run(command, reply);
         }
+    }
+
+    /// Refuses if a search finds a process, fails or takes long. The daemon then asks for each process by itself, and
+    /// explains the result.
+    public void requireNoSecondProcess(List<ProbeRequest.FindProcess> searches)
+            throws RefusedException, InterruptedException {
+        if (machine instanceof LoopbackMachine) {
+            return;
+        }
+        if (!startSearches.tryAcquire(START_QUEUE_SECONDS, TimeUnit.SECONDS)) {
+            throw notAttempted("too many starts wait for a search");
+        }
+        final Map<String, String> found;
+        try {
+            // With a key of its own, it joins no older search.
+            found = lookout.lookBriefly(new Object(), look("", () -> withTable(() -> findAny(searches))));
+        } catch (IOException | RefusedException | IllegalStateException e) {
+            throw notAttempted("cannot search for a second process: " + e.getMessage());
+        } finally {
+            startSearches.release();
+        }
+        if (!found.isEmpty()) {
+            throw notAttempted("this node " + found.get(FOUND));
+        }
+    }
+
+    private static RefusedException notAttempted(String message) {
+        return new RefusedException(HandsReason.BUSY, message, Map.of(HandsRequest.OpenAndStart.NOT_ATTEMPTED, "true"));
+    }
+
+    private Optional<String> findAny(List<ProbeRequest.FindProcess> searches) throws IOException {
+        for (var search : searches) {
+            var found = processes.find(search.program(), search.fingerprints());
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
     }
 
     private HandsAnswer findProcess(HandsRequest.Spawn program, List<String> fingerprints)
