@@ -28,6 +28,7 @@ nav:
       - Networking: networking.md
       - DNS names: names.md
       - Fencing: fencing.md
+      - Before production: before-production.md
   - Run services:
       - Groups and resources: resources.md
       - Group files: group-files.md
