@@ -42,14 +42,12 @@ def run(probe, operations, victim, killed, led, figures):
     starts = [s for s in operation["steps"] if s["action"] == "ACTION_START"]
     detect = next((elapsed(s) for s in operation["steps"] if s["action"] == "ACTION_DETECT"), 0)
     assigned = max(millis(s["startTime"]) for s in operation["steps"] if s["action"] == "ACTION_ASSIGN")
-    first = gap["first_ms"]
     print(f"    {gap['from']} last responded at {gap['last']}, {gap['to']} first at {gap['first']}: outage {gap['ms']} ms")
     print(f"    since the crash: failure detection {lost - killed} ms"
           f" (no heartbeat for {detect} ms), placement {assigned - lost} ms, start {online - assigned} ms"
-          f" ({', '.join(s['target'] + ' ' + str(elapsed(s)) for s in starts)}), first response {first - online} ms")
-    print(f"    crash to first response {first - killed} ms; the owner {'was the leader' if led == 'yes' else 'was a follower'}")
+          f" ({', '.join(s['target'] + ' ' + str(elapsed(s)) for s in starts)})")
     with open(figures, "a", encoding="utf-8") as out:
-        out.write(json.dumps({"led": led == "yes", "ms": first - killed, "outage": gap["ms"]}) + "\n")
+        out.write(json.dumps({"led": led == "yes", "ms": gap["ms"]}) + "\n")
     return 0
 
 
@@ -60,7 +58,7 @@ def summary(figures):
     for led, words in ((False, "owner was a follower"), (True, "owner was the leader")):
         some = sorted(r["ms"] for r in runs if r["led"] == led)
         if some:
-            print(f"crash to first response, {words}: median {round(statistics.median(some))} ms"
+            print(f"outage, {words}: median {round(statistics.median(some))} ms"
                   f" (min {some[0]}, max {some[-1]}, {len(some)} run{'s' if len(some) > 1 else ''})")
     print("the service failed over and kept its name and address.")
     return 0
