@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -111,7 +112,7 @@ class ProcessTableTest {
     }
 
     @Test
-    void aThreadThatReusesThePidOfAnEventIsNoProcess() throws Exception {
+    void aThreadThatReusesAPidIsNoProcess() throws ExecutionException, IOException, InterruptedException {
         // Another thread, because the kernel takes the caller's own ID for that of its process.
         try (var executor = Executors.newSingleThreadExecutor()) {
             var link = executor.submit(() -> Files.readSymbolicLink(Path.of("/proc/thread-self"))).get();
