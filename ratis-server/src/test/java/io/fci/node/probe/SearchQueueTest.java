@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
@@ -36,7 +37,7 @@ class SearchQueueTest {
     }
 
     @Test
-    void hungSearchesOfOtherGroupsHideNoProcess() throws Exception {
+    void hungSearchesOfOtherGroupsHideNoProcess() throws ExecutionException, InterruptedException, TimeoutException {
         var started = new CountDownLatch(SearchQueue.MAX_SEARCHES);
         try (var groups = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < SearchQueue.MAX_SEARCHES; i++) {
@@ -52,7 +53,7 @@ class SearchQueueTest {
     }
 
     @Test
-    void waitingSearchesRunByPriorityAndThenByGroup() throws Exception {
+    void waitingSearchesRunByPriorityAndThenByGroup() throws InterruptedException {
         var queue = new SearchQueue(LONG, LONG);
         var started = new CountDownLatch(SearchQueue.MAX_SEARCHES);
         var oneEnds = new CompletableFuture<Optional<String>>();
@@ -84,7 +85,7 @@ class SearchQueueTest {
     }
 
     @Test
-    void refusedSearchesLeaveTheQueueOpen() throws Exception {
+    void refusedSearchesLeaveTheQueueOpen() throws ExecutionException, InterruptedException, TimeoutException {
         var queue = new SearchQueue(LONG, LONG);
         var busy = new HandsRefused(HandsRefused.Reason.BUSY, "too many searches", Map.of());
         for (int i = 0; i <= SearchQueue.MAX_SEARCHES; i++) {

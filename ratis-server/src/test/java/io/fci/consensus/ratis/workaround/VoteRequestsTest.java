@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -40,7 +41,7 @@ class VoteRequestsTest {
     }
 
     @Test
-    void aSlowSuspectMayVoteIfNoOtherVoterAnswers() throws Exception {
+    void aSlowSuspectMayVoteIfNoOtherVoterAnswers() throws ExecutionException, InterruptedException {
         slowVote.complete(VOTE);
         assertThat(toSuspect.get()).isSameAs(VOTE);
     }
