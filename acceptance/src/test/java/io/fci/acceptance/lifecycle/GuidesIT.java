@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.acceptance.DebianMachines;
 import io.fci.acceptance.PrintedCommands;
+import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -20,8 +21,9 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
-/// Runs the commands of the README, the guides and the checklist as printed, on a cluster from `fci init`. The guides
-/// for Patroni, Ansible and patching have tests of their own.
+/// Runs the commands of the README, the guides and the checklist as printed, on a cluster from `fci init`.
+/// PatroniMigrationIT runs its guide, and AnsibleIT the play for patching. These machines have no watchdog and no NFS
+/// server: KernelsIT runs the NFS guide's group, and KernelMemberIT a watchdog, both with commands of their own.
 @Tag("lifecycle")
 @TestInstance(Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -111,14 +113,33 @@ class GuidesIT {
         run("n1", "fci create orders --ip 10.77.0.50/24 --name orders.fci.internal --unit nginx --preferred n1");
         run("n1", "fci notify add chat --program /bin/true");
         awaitHealth();
-        // The checks judge the lab's machines too, whose disk and CPUs may be busy.
+        var outputs = new HashMap<String, String>();
         for (var command : Stream.concat(page.block("fci validate").lines(), page.secondColumn().stream()).toList()) {
-            if (command.matches("fcid? .*") && !command.matches("fci (reboot|node fence ).*")) {
-                eventually(command + " succeeds", ServingCluster.LIMIT,
-                        () -> machines.on("n1", "cd /root; " + command), ran -> ran.code() == 0);
+            if (command.matches("fci (validate|status).*")) {
+                // These judge the lab's machines too, whose disk and CPUs may be busy.
+                outputs.put(command, eventually(command + " succeeds", ServingCluster.LIMIT,
+                        () -> machines.on("n1", command), ran -> ran.code() == 0).out());
+            } else if (command.matches("(fcid?|pg_isready) .*") && !command.matches("fci (reboot|node fence ).*")) {
+                outputs.put(command, run("n1", command));
             }
         }
+        assertThat(outputs.get("fci status")).contains(page.span("Tolerates"));
+        assertThat(outputs.get("fci user list")).contains(page.span("Roles are"));
+        assertThat(outputs.get("fci simulate --kill n1")).containsPattern("orders +n1 +n[23]");
+        assertThat(outputs.get("fci status db")).contains(page.span("in sync"));
+        assertThat(outputs.get(page.span("pg_isready"))).contains(page.span("accepting"));
+        assertThat(run("n1", page.span("systemctl is-enabled fci"))).isEqualTo("enabled\n");
         page.requireAllSelectedExcept();
+    }
+
+    private void followChecklistForSharedStorage() {
+        var page = new PrintedCommands("docs/before-production.md");
+        assertThat(run("n1", "fci export pg")).contains(page.span("TAKEOVER_"));
+        eventually("the device was tested", ServingCluster.LIMIT, () -> run("n1", page.span("fci node fencing")),
+                text -> text.contains(page.span("LAST TEST")) && text.contains(page.span("works")));
+        run("n1", page.span("fci validate --check fencing"));
+        assertThat(run("n1", page.span("fci simulate"))).containsPattern("pg +n1 +" + page.span("nowhere"))
+                .contains("must be fenced");
     }
 
     @Test
@@ -137,6 +158,7 @@ class GuidesIT {
         NODES.forEach(node -> run("n1", fencing.replace("n1", node)));
         save("n1", "pg.yaml", page.fenced("yaml").getFirst());
         run("n1", page.block("fci validate-group"));
+        followChecklistForSharedStorage();
         run("n1", "printf 'secret\\nsecret\\n' | (" + page.block("cd /\nrunuser") + ")");
         run("n3", "export PGPASSWORD=secret\n" + page.block("psql -h 10.77.0.51 -U app -c 'create"));
         run("n1", page.block("fci drain"));
