@@ -2,6 +2,7 @@
 """What a failover of the demo looked like, in words and figures.
 
 answered PROBE VICTIM                     succeeds once another node than VICTIM has answered
+ended OPERATIONS VICTIM                   succeeds once the last failover from VICTIM has ended
 run PROBE OPERATIONS VICTIM KILLED LED FIGURES   prints one failover and adds it to FIGURES; KILLED in milliseconds since 1970
 summary FIGURES                           prints the medians
 """
@@ -29,7 +30,12 @@ def elapsed(step):
 def failover(operations, victim):
     listed = operations["operations"] if isinstance(operations, dict) else operations
     found = [o for o in listed if o["kind"] == "KIND_FAILOVER" and o.get("fromNode") == victim]
-    return max(found, key=lambda o: o["createTime"])
+    return max(found, key=lambda o: o["createTime"], default={})
+
+
+def ended(operations: str, victim: str) -> int:
+    with open(operations, encoding="utf-8") as text:
+        return 0 if "endTime" in failover(json.load(text), victim) else 1
 
 
 def run(probe, operations, victim, killed, led, figures):
@@ -64,4 +70,4 @@ def summary(figures):
     return 0
 
 
-sys.exit({"answered": answered, "run": run, "summary": summary}[sys.argv[1]](*sys.argv[2:]))
+sys.exit({"answered": answered, "ended": ended, "run": run, "summary": summary}[sys.argv[1]](*sys.argv[2:]))

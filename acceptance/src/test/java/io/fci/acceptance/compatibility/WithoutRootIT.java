@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("thorough")
 @Timeout(600)
 class WithoutRootIT {
+    private static final Pattern OUTAGE = Pattern.compile("(?:answers,|outage|median) (\\d+) ms");
+
     @TempDir
     private static Path checkout;
 
@@ -36,6 +39,21 @@ class WithoutRootIT {
             // The copy has no sources to build, and a busy test machine needs a longer lease.
             assertThat(cluster.output(commands.replace("--loopback", "--loopback --dist dist --profile safe")))
                     .contains("web is online on n1");
+            eventually("the service has failed over", LoopbackCluster.TIMEOUT,
+                    () -> cluster.run("scripts/fci explain web").out(),
+                    text -> text.startsWith("web is online on n2") && text.contains("n1 was lost"));
+        }
+    }
+
+    @Test
+    void theDemoPrintsOneOutageAndNoNegativeDuration() {
+        try (var cluster = new LoopbackCluster(checkout)) {
+            // The copy has no sources to build.
+            var output = cluster.output("touch dist/lib/.archives; scripts/demo");
+
+            assertThat(output).contains("the service failed over").doesNotContainPattern("-\\d+ ms");
+            assertThat(OUTAGE.matcher(output).results().map(figure -> figure.group(1)).distinct()).as(output)
+                    .hasSize(1);
         }
     }
 
