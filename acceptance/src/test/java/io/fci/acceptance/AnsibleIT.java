@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -58,9 +59,13 @@ class AnsibleIT {
                 """);
     }
 
-    private static Shell.Ran play(String... options) {
-        var command = new ArrayList<>(List.of("ansible-playbook", "-i", FILES.resolve("inventory").toString(),
-                FILES.resolve("site.yml").toString()));
+    private static Shell.Ran play() {
+        return play(FILES.resolve("site.yml"));
+    }
+
+    private static Shell.Ran play(Path playbook, String... options) {
+        var command = new ArrayList<>(
+                List.of("ansible-playbook", "-i", FILES.resolve("inventory").toString(), playbook.toString()));
         command.addAll(List.of(options));
         return Shell.run(Map.of("ANSIBLE_ROLES_PATH", ROOT.resolve("packaging/ansible/roles").toString(),
                 "ANSIBLE_SSH_EXECUTABLE", ROOT.resolve("acceptance/src/test/resources/lab/machine-ssh").toString(),
@@ -149,6 +154,33 @@ class AnsibleIT {
 
     @Test
     @Order(7)
+    @Tag("full")
+    void thePlayForPatchingRebootsOneNodeAfterTheOther() throws IOException {
+        machines.installFromDebian(List.of("python3-apt"), machines.nodes());
+        // The machines reach no mirror.
+        machines.onAll("rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*; touch /run/reboot-required");
+        var installed = machines.root("n1").orElseThrow().resolve("usr/share/fci/ansible/patch.yml");
+        var playbook = Files.copy(installed, FILES.resolve("patch.yml"));
+
+        var patching = CompletableFuture.supplyAsync(() -> play(playbook, "--user", "root"),
+                Thread::startVirtualThread);
+
+        // A machine's reboot ends only its PID namespace, and the test boots it again.
+        for (var node : machines.nodes()) {
+            var off = eventually("a machine has shut down", LIMIT, () -> {
+                assertThat(patching).isNotDone();
+                return machines.nodes().stream().filter(each -> machines.root(each).isEmpty()).toList();
+            }, nodes -> !nodes.isEmpty());
+            assertThat(off).containsExactly(node);
+            machines.powerOff(node);
+            machines.powerOn(node);
+        }
+        patching.join().orFail();
+        machines.client("curl", "-sf", "--noproxy", "*", "-m", "10", "http://10.77.0.50:8080/hostname").orFail();
+    }
+
+    @Test
+    @Order(8)
     void aReplacedJarIsNotShadowedByTheCache() {
         var version = "FCI_JAVA_OPTS=-XX:+PrintCommandLineFlags fci version";
         var jar = " /usr/lib/fci/lib/fci-guard-*.jar; ";
