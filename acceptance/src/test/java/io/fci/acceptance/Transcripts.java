@@ -46,10 +46,11 @@ public final class Transcripts {
             // An idle database writes WAL, and the standby that has more of it is listed first.
             new Mask("in sync \\d+ kB to replay", "in sync none"),
             new Mask("(?m)^(db online .*) (n\\d,n\\d)", "$1 STANDBYS"),
-            // These checks measure the machine, and the totals count them.
+            // These checks measure the machine, and the totals of a run with dozens of checks count them.
             new Mask("(?m)^(FAILURE|WARNING|SKIPPED) (clock\\.|disk\\.|network\\.(loss|latency)"
                     + "|node\\.(stalls|real-time)).*\n(Remedy: .*\n)?", ""),
-            new Mask("(?m)^(OK|WARNING|FAILED) \\d+ passed, \\d+ failed, \\d+ warnings?, \\d+ skipped", "TOTALS"));
+            new Mask("(?m)^(OK|WARNING|FAILED) \\d\\d+ passed, \\d+ failed, \\d+ warnings?, \\d+ skipped",
+                    "TOTALS"));
 
     private final Map<String, Block> blocks = new TreeMap<>();
     private final Set<String> played = new TreeSet<>();
