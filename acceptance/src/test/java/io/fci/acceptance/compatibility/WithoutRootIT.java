@@ -34,7 +34,9 @@ class WithoutRootIT {
 
     @Test
     void theCommandsOfTheReadmeRunAService() {
-        var commands = new PrintedCommands("README.md").block("./scripts/three-nodes up");
+        var commands = new PrintedCommands("README.md").block("./scripts/three-nodes up")
+                // Closing the cluster does that, after the failover.
+                .replace("./scripts/three-nodes down", "");
         try (var cluster = new LoopbackCluster(checkout)) {
             // The copy has no sources to build, and a busy test machine needs a longer lease.
             assertThat(cluster.output(commands.replace("--loopback", "--loopback --dist dist --profile safe")))
