@@ -155,10 +155,14 @@ class RandomRedisFaultsIT {
             eventually("it has saved", GroupCopies.LIMIT, () -> redis(node, "save"), "OK"::equals);
             return;
         }
-        var offset = redis(node, "info", "replication").replaceAll("(?s).*master_repl_offset:([0-9]+).*", "$1");
+        var info = redis(node, "info", "replication");
+        var offset = info.replaceAll("(?s).*master_repl_offset:([0-9]+).*", "$1");
+        var id = info.replaceAll("(?s).*master_replid:(\\w+).*", "$1");
+        // Offsets begin again after all copies have restarted, so a record of an earlier term can have a larger one.
+        var offsetInTerm = "/^history " + id + " / { term = $3 } /^stored/ && term && $2 == term { print $3 }";
         var file = group.data().resolve(node).resolve("fci.position");
         eventually("its position is recorded", GroupCopies.LIMIT,
-                () -> lab.onNode(node, "awk", "/^stored/ { print $3 }", file.toString()).out().strip(),
+                () -> lab.onNode(node, "awk", offsetInTerm, file.toString()).out().strip(),
                 stored -> !stored.isEmpty() && Long.parseLong(stored) >= Long.parseLong(offset));
     }
 
