@@ -187,14 +187,14 @@ class HandoverPropertyTest {
         var view = new View(state, a, false, followers, silent(), PATIENCE);
         assertThat(Handover.wish(view)).hasValueSatisfying(wish -> {
             assertThat(wish.to()).isEqualTo(c);
-            assertThat(wish.why()).isEqualTo("it receives no heartbeats from b, but the other nodes do");
+            assertThat(wish.why()).isEqualTo("it gets no Raft replies from b, although heartbeats arrive");
         });
         // The same over the lease plane.
         var doubting = silent();
         doubting.put(a, new TreeSet<>(Set.of(b)));
         var all = new TreeMap<>(Map.of(b, new Follower(10, 0), c, new Follower(10, 0)));
-        assertThat(Handover.wish(new View(state, a, false, all, doubting, PATIENCE)).map(Wish::to))
-                .contains(c);
+        assertThat(Handover.wish(new View(state, a, false, all, doubting, PATIENCE)))
+                .contains(new Wish(c, Reason.DEAF, "it receives no heartbeats from b, but the other nodes do"));
         // Nobody hears it better: all stays as it is.
         doubting.put(c, new TreeSet<>(Set.of(b)));
         assertThat(Handover.wish(new View(state, a, false, all, doubting, PATIENCE))).isEmpty();

@@ -170,8 +170,12 @@ public record Handover(Optional<Wish> wish, long sinceMillis, Optional<Rest> res
             case GUARD_QUIET -> "its guard does not respond";
             case CERTIFICATE_EXPIRED -> "its certificate has expired";
             case NOT_UP -> isUp(view.state(), view.self()) ? "its node is shutting down" : "its node is not up";
-            case DEAF -> "it receives no heartbeats from " + Verdicts.join(List.copyOf(unheard(view)))
-                    + ", but the other nodes do";
+            // Silence over Raft may be a daemon that is down, which the other nodes do not hear either.
+            case DEAF -> doubts(view, view.self()).isEmpty()
+                    ? "it gets no Raft replies from " + Verdicts.join(List.copyOf(unheard(view)))
+                            + ", although heartbeats arrive"
+                    : "it receives no heartbeats from " + Verdicts.join(List.copyOf(doubts(view, view.self())))
+                            + ", but the other nodes do";
             case WITNESS -> "it is a witness";
             case FEWER_GROUPS -> "it owns more groups (" + view.state().groups().countMovableOn(view.self()) + ") than "
                     + to + " (" + view.state().groups().countMovableOn(to) + ")";
