@@ -199,9 +199,11 @@ class DaemonRestartIT {
             lab.await("three nodes up", WHOLE, s -> s.nodes().stream().allMatch(Seen.Node::up));
             assertThat(sampler.end().violations()).as("moments at which two nodes had the address").isEmpty();
         }
+        // The guard ends its lease with its last group, and either report may reach the log first.
         assertThat(lab.fci("get", "operations", "-o", "json").orFail().out())
                 .as("the reason is the node's own word and not silence")
-                .contains(before.owner() + " had no working daemon");
+                .containsAnyOf(before.owner() + " had no working daemon",
+                        before.owner() + " was lost: its guard stopped everything: its daemon exited");
         assertThat(orders.diary().lives()).filteredOn(process -> process.epoch() == before.epoch()).last()
                 .matches(Diary.Life::asked, "was asked to stop");
         assertThat(orders.diary().since(before.epoch()).overlaps()).as("processes of two owners alive at one time")
