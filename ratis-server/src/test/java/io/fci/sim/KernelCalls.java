@@ -186,10 +186,16 @@ final class KernelCalls implements Places, HostAddresses, Freezers {
 
     @Override
     public boolean isQuiet(GroupEpoch of) {
-        return world.keeps(Rule.A_QUIET_GROUP_MAY_EXIT_SLOWLY) && host.kernel.processes(key(of)).stream()
+        return host.kernel.processes(key(of)).stream()
                 .allMatch(process -> world.keeps(Rule.A_PENDING_KILL_IS_NOT_QUIET)
                         ? host.kernel.isExiting(process)
                         : !process.isAlive());
+    }
+
+    /// No modelled process can. With true, the guard accepts neither a frozen nor a quiet group, but only its exit.
+    @Override
+    public boolean mayEscapeFreeze(GroupEpoch of) {
+        return !world.keeps(Rule.A_QUIET_GROUP_MAY_EXIT_SLOWLY);
     }
 
     @Override
