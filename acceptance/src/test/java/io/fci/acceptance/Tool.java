@@ -44,6 +44,10 @@ public final class Tool implements AutoCloseable {
         }
     }
 
+    public boolean isRunning() {
+        return process.isAlive();
+    }
+
     /// Writes a line to its input.
     public void say(String line) {
         try {

@@ -1,6 +1,7 @@
 package io.fci.acceptance.workloads;
 
 import static io.fci.acceptance.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.acceptance.Lab;
 import io.fci.acceptance.Tool;
@@ -8,11 +9,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 
 /// The [LargeDatabase], with a copy on each node.
 final class PostgresWorkload extends DatabaseWorkload {
     private static final Path LEDGER = Path.of(System.getProperty("fci.root"), "scripts/lib/pg_ledger.py");
+    private static final String APPLICATION = "load";
 
     PostgresWorkload(Lab lab) {
         super(lab, "postgres", 5432);
@@ -55,14 +56,15 @@ final class PostgresWorkload extends DatabaseWorkload {
 
     @Override
     public Clients startClients(Path directory) {
-        // Sessions of the previous row may still be closing.
-        var application = UUID.randomUUID().toString();
-        var clients = new DatabaseClients(lab, endpoint, LEDGER, directory,
-                List.of(startPgbench(application, TextFiles.write(directory.resolve("pgbench"), ""))));
+        endEarlierSessions();
+        var log = TextFiles.write(directory.resolve("pgbench"), "");
+        var pgbench = startPgbench(log);
+        var clients = new DatabaseClients(lab, endpoint, LEDGER, directory, List.of(pgbench));
         try {
-            eventually("all sessions are connected", Administrator.LIMIT,
-                    () -> number(LargeDatabase.countSessions(application)),
-                    sessions -> sessions == LargeDatabase.CONNECTIONS);
+            eventually("all sessions are connected", Administrator.LIMIT, () -> {
+                assertThat(pgbench.isRunning()).as(() -> "pgbench runs; it printed " + TextFiles.lines(log)).isTrue();
+                return number(LargeDatabase.countSessions(APPLICATION));
+            }, sessions -> sessions == LargeDatabase.CONNECTIONS);
             return clients;
         } catch (Throwable e) {
             clients.close();
@@ -70,11 +72,20 @@ final class PostgresWorkload extends DatabaseWorkload {
         }
     }
 
-    private Tool startPgbench(String application, Path log) {
+    /// After a network pause, TCP's backoff delays the close of the previous row's sessions by many seconds. They and
+    /// the new ones would exceed `max_connections`.
+    private void endEarlierSessions() {
+        eventually("the sessions of the previous row have ended", Administrator.LIMIT,
+                () -> number("select count(pg_terminate_backend(pid)) from pg_stat_activity where application_name = '"
+                        + APPLICATION + "'"),
+                sessions -> sessions == 0);
+    }
+
+    private Tool startPgbench(Path log) {
         var command = new ArrayList<>(lab.inNamespace("client", "sh", "-c", "exec \"$@\" > \"$0\" 2>&1", log.toString(),
                 program("pgbench")));
         command.addAll(LargeDatabase.pgbenchOptions(lab.bring("workloads/accounts.sql"), LargeDatabase.STEADY_RATE));
-        command.add(connection(endpoint.address()) + " application_name=" + application);
+        command.add(connection(endpoint.address()) + " application_name=" + APPLICATION);
         return Tool.start(command);
     }
 
