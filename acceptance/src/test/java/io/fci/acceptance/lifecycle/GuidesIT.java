@@ -22,8 +22,9 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 /// Runs the commands of the README, the guides and the checklist as printed, on a cluster from `fci init`.
-/// PatroniMigrationIT runs its guide, and AnsibleIT the play for patching. These machines have no watchdog and no NFS
-/// server: KernelsIT runs the NFS guide's group, and KernelMemberIT a watchdog, both with commands of their own.
+/// PatroniMigrationIT runs its guide, AnsibleIT the play for patching, and RebootIT the cron job. These machines have
+/// no watchdog and no NFS server: KernelsIT runs the NFS guide's group, and KernelMemberIT a watchdog, both with
+/// commands of their own.
 @Tag("lifecycle")
 @TestInstance(Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -4,6 +4,7 @@ import static io.fci.acceptance.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.acceptance.DebianMachines;
+import io.fci.acceptance.PrintedCommands;
 import io.fci.acceptance.Shell;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,9 @@ import org.junit.jupiter.api.Test;
 class RebootIT {
     private static final Duration LIMIT = Duration.ofMinutes(4);
     private static final String ADDRESS = "10.77.0.51";
+    /// Runs the guide's job with the environment that cron gives it.
+    private static final String CRON = "env -i HOME=/root PATH=/usr/bin:/bin /bin/sh -c '"
+            + new PrintedCommands("docs/guide-patching.md").block("30 7").split(" root ", 2)[1] + "'";
 
     @Test
     @Tag("full")
@@ -41,6 +45,7 @@ class RebootIT {
                 assertThat(refused.err()).contains("a quorum needs 2 of the voters, and 1 would remain");
             }
             machines.on("n1", "fci resume w").orFail();
+            assertThat(machines.on("n1", CRON).orFail().out()).as("no upgrade has asked for a reboot").isEmpty();
             assertThat(machines.on("n1", "unshare --net fci reboot").err()).contains("another container");
             assertThat(machines.on("n1", "fci reboot -e 10.77.0.12:7400").code()).isEqualTo(5);
             rebootAll(machines);
@@ -77,7 +82,7 @@ class RebootIT {
         var writing = new AtomicBoolean(true);
         var writer = CompletableFuture.supplyAsync(() -> write(machines, writing), Thread.ofPlatform()::start);
         try {
-            machines.onAll("systemd-run -p StandardOutput=append:/var/log/reboot fci reboot");
+            machines.onAll("touch /run/reboot-required; systemd-run -p StandardOutput=append:/var/log/reboot " + CRON);
             var waiting = new HashSet<>(machines.nodes());
             while (!waiting.isEmpty()) {
                 var off = eventually("one of " + waiting + " has shut down", LIMIT,

@@ -3,7 +3,9 @@ package io.fci.acceptance.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.acceptance.Plan;
+import io.fci.acceptance.PrintedCommands;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,7 @@ class DatabaseProceduresIT {
             page.define("apt-get() { ! pg_isready; }");
             page.follow("Minor upgrade");
             var primary = db.awaitComplete().owner();
+            page.run(List.of(primary), new PrintedCommands("docs/before-production.md").span("runuser"));
             db.stopWriting();
             db.assertNoRowIsLost();
 
