@@ -23,8 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Runs the commands of the README, the guides and the checklist as printed, on a cluster from `fci init`.
 /// PatroniMigrationIT runs its guide, AnsibleIT the play for patching, and RebootIT the cron job. These machines have
-/// no watchdog and no NFS server: KernelsIT runs the NFS guide's group, and KernelMemberIT a watchdog, both with
-/// commands of their own.
+/// no watchdog and no NFS server: KernelsIT runs the NFS guide's group, and KernelMemberIT a reset by a watchdog.
 @Tag("lifecycle")
 @TestInstance(Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -245,6 +244,31 @@ class GuidesIT {
         assertThat(run(machines.owner("n1", "web"), "curl http://10.99.0.1/")).contains("nginx");
         // RoutedNetworkIT runs BIRD and HAProxy.
         page.requireAllSelectedExcept("protocol device", "listen web");
+    }
+
+    @Test
+    void watchdogWithoutADevice() {
+        var page = new PrintedCommands("docs/guide-watchdog.md");
+        run("n1", "cp /etc/fci/node.yaml original.yaml; sed -i '/^profile:/d; /^self_fence:/d' /etc/fci/node.yaml;"
+                + " cat >> /etc/fci/node.yaml <<'END'\n" + page.fenced("yaml").getFirst() + "\nEND");
+        var steps = page.block("fcid --check").lines().toList();
+        // The check does not open the device, so any will do. The node could not start with it.
+        var checked = machines.on("n1", "ln -s null /dev/watchdog && " + steps.getFirst());
+        run("n1", "cat original.yaml > /etc/fci/node.yaml; rm /dev/watchdog");
+        checked.orFail();
+        run("n1", steps.getLast());
+        awaitHealth();
+
+        run("n1", page.block("fci drain"));
+        // A JVM that missed the signal would go on feeding the device, and the operator's test would prove nothing.
+        eventually("all of FCI's JVMs are stopped", ServingCluster.LIMIT,
+                () -> run("n1", "ps -o state= -C java").lines().toList(),
+                states -> states.size() >= 2 && states.stream().allMatch("T"::equals));
+        run("n1", page.span("systemctl kill --signal=SIGCONT"));
+        eventually("n1 resumes", ServingCluster.LIMIT, () -> machines.on("n1", page.span("fci resume")),
+                ran -> ran.code() == 0);
+        awaitHealth();
+        page.requireAllSelectedExcept("heartbeat interval", "modprobe", "journalctl");
     }
 
     private void awaitHealth() {
