@@ -25,7 +25,7 @@ final class CrashLoops {
             operation.group().ifPresent(group -> {
                 var earlier = series.remove(group);
                 if (operation.cause() == Operation.Cause.RESOURCE_FAILED) {
-                    var failures = earlier == null || time(operation) - time(earlier.getLast()) > MAX_INTERVAL_MILLIS
+                    var failures = earlier == null || hasEnded(earlier, time(operation))
                             ? new ArrayList<Operation>()
                             : earlier;
                     failures.add(operation);
@@ -52,6 +52,12 @@ final class CrashLoops {
                 .max(Comparator.comparingLong(each -> each.getValue().since()))
                 .map(each -> each.getKey() + " failed: " + Wording.of(each.getValue().failure().orElseThrow()))
                 .orElseGet(() -> Wording.of(last.message()));
+    }
+
+    /// A single failure does not revive a loop whose warning has ended.
+    private static boolean hasEnded(List<Operation> failures, long now) {
+        return now - time(failures.getLast()) > MAX_INTERVAL_MILLIS
+                || failures.size() >= MIN_FAILURES && isStable(failures, now);
     }
 
     /// A slow loop must survive two of its own rounds.

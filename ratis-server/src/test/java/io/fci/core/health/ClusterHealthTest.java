@@ -82,6 +82,13 @@ class ClusterHealthTest {
     }
 
     @Test
+    void oneFailureDoesNotReviveACrashLoopThatHasEnded() {
+        after(CRASH, "report sql app online", CRASH, "released sql", "online-all sql");
+        assertThat(codes(after(CRASH, "report sql app online"))).containsExactly(ProblemCode.CRASH_LOOP);
+        assertThat(codes(after("advance 11min", CRASH, "released sql", "online-all sql"))).isEmpty();
+    }
+
+    @Test
     void aStateThatMayBeOutOfDateIsNeverHealthy() {
         assertThat(ObservedHealth.of(after(), new Contact.Behind(), 0).verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(ObservedHealth.of(State.EMPTY).verdict()).isEqualTo(Verdict.UNKNOWN);
