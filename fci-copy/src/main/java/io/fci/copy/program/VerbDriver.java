@@ -206,7 +206,7 @@ public final class VerbDriver implements CopyDriver {
         seen.catchingUp = seen.phase == CopyReport.Phase.STANDBY && task instanceof CopyGoal.Follow
                 && (detached || !problem.isEmpty());
         seen.note = problem.isEmpty() && (detached || rebuilding && !report.connected())
-                ? "it does not stream from the primary; if this lasts, see the server's log"
+                ? "it does not stream from the primary; if this lasts, see the logs of both servers"
                 : verbs.rebuildProblem().filter(_ -> rebuilding).orElse(problem);
         if (running.isEmpty() && achieved.orElse(null) instanceof CopyGoal.Seal && !seen.dataId.isEmpty()) {
             seen.offer = Optional.of(new CopyReport.Offer(seen.position, Math.max(term, position.term())));

@@ -106,6 +106,22 @@ class RedisDriverTest {
     }
 
     @Test
+    void aCloneThatOverflowsThePrimarysBufferPointsToBothLogsAndEndsOnceTheLimitIsRaised() throws Exception {
+        group.start(n1, "replicated");
+        group.call(n1, "CONFIG", "SET", "client-output-buffer-limit", "replica 1mb 0 0", "rdb-key-save-delay",
+                "500000");
+        n2.start().order(group.follow());
+        Await.until("the primary has dropped the clone, which points to it", () -> {
+            group.call(n1, "EVAL", "redis.call('set', 'large', string.rep('x', 2000000))", "0");
+            return Integer.parseInt(group.info(n1, "sync_full")) >= 2
+                    && n2.status().details().note().contains("both servers");
+        });
+        group.call(n1, "CONFIG", "SET", "client-output-buffer-limit", "replica 256mb 0 0");
+        group.awaitCaughtUp(n2);
+        assertThat(group.keys(n2)).containsExactlyInAnyOrder("replicated", "large");
+    }
+
+    @Test
     void aSaveThatRedisKillsDoesNotCount() throws Exception {
         group.start(n1, "replicated");
         group.use(RedisGroup.Persistence.DISKLESS_LOAD, n2);
