@@ -154,7 +154,7 @@ final class PgArchive {
     void start(PgServer server) {
         port = server.port;
         job = wal.map(files -> new BackgroundJob<>(() -> {
-            var archiver = new PrimaryArchiver(layout, server, files, ledger);
+            var archiver = new PrimaryArchiver(layout, server, files, ledger, standbysArchive);
             try {
                 return repeat(archiver, new ArchiveRetention(layout, files, ledger));
             } finally {

@@ -25,6 +25,7 @@ final class PrimaryArchiver {
     private final ArchiveSpool spool;
     private final ArchiveOffers offers;
     private final ArchivePeers peers;
+    private final boolean standbysArchive;
     private int rounds;
     private int gapRounds;
     private int stalledRounds;
@@ -37,7 +38,9 @@ final class PrimaryArchiver {
         static final Findings NONE = new Findings(Set.of(), "", false);
     }
 
-    PrimaryArchiver(PgLayout layout, PgServer server, WalFiles wal, ArchiveLedger ledger) {
+    /// @param standbysArchive whether the server's queue has files of earlier timelines by the user's choice
+    PrimaryArchiver(PgLayout layout, PgServer server, WalFiles wal, ArchiveLedger ledger, boolean standbysArchive) {
+        this.standbysArchive = standbysArchive;
         this.layout = layout;
         this.wal = wal;
         this.ledger = ledger;
@@ -107,13 +110,25 @@ final class PrimaryArchiver {
         }
     }
 
-    /// A power failure can lose them. The server would then queue those segments, and a duplicate could block it.
-    private void restoreStatusFiles(long term) throws IOException {
+    /// A power failure can lose them, and a primary writes none before archiving is enabled. The server queues such a
+    /// segment at a checkpoint, which may precede the first round, and a duplicate could block it for good.
+    private void restoreStatusFiles(long term) throws IOException, InterruptedException {
+        var owed = owed(term);
+        boolean withdrawn = false;
         for (var segment : wal.segmentsIn(wal.directory())) {
-            if (segment.timeline() < term && !wal.isComplete(segment)
-                    && (ledger.archived.contains(segment) || spool.has(segment))) {
-                Files.write(wal.done(segment), new byte[0]);
+            if (segment.timeline() >= term || owed.contains(segment) && !spool.has(segment)) {
+                continue;
             }
+            if (!wal.isComplete(segment)) {
+                Files.write(wal.done(segment), new byte[0]);
+            } else if (!standbysArchive && !offers.queued().contains(segment)
+                    && Files.exists(wal.ready(segment))) {
+                WalFiles.withdraw(wal.ready(segment));
+                withdrawn = true;
+            }
+        }
+        if (withdrawn) {
+            offers.wakeArchiver();
         }
     }
 

@@ -131,6 +131,23 @@ class PgArchiveTest {
     }
 
     @Test
+    void anArchivedSegmentThatTheNewPrimaryQueuesAgainBlocksNothing() throws Exception {
+        start(false, n2);
+        writeSegments(3);
+        var wal = WalFiles.of(PgGroup.layout(n2));
+        var old = wal.parse(group.sql(n1, "select pg_walfile_name(pg_switch_wal())")).orElseThrow();
+        group.commit();
+        Await.until("the standby knows that the segment is archived", () -> new WalRanges()
+                .addLines("archived", DurableFile.read(PgGroup.layout(n2).data().resolve(ArchiveLedger.FILE)))
+                .contains(old));
+        n1.crash();
+        group.promote(n2);
+        // As the first checkpoint does with a segment that has no status file.
+        Files.move(wal.done(old), wal.ready(old));
+        assertRestoreHasEveryRow();
+    }
+
+    @Test
     void thePartialSegmentOfAFailedPromotionBlocksNothing() throws Exception {
         var n3 = group.addCopy();
         configure(n3, true);
