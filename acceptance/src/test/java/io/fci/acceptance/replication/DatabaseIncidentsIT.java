@@ -423,6 +423,19 @@ class DatabaseIncidentsIT {
     }
 
     @Test
+    void aPrimaryWithoutItsDatabaseFilesIsReplacedAndRebuiltAsAdvised() {
+        incident(() -> {
+            db.sh(primary, "rm -rf " + db.data + "/base/*");
+            awaitOwnerOtherThan(primary);
+            assertThat(db.history()).contains("cannot open its data files");
+            eventually("the status advises a rebuild", Duration.ofMinutes(1), () -> lab.fci("status").out(),
+                    status -> status.contains("run 'fci rebuild db " + primary + "'"));
+            eventually("the rebuild is accepted", Duration.ofMinutes(1), () -> lab.fci("rebuild", "db", primary),
+                    answer -> answer.code() == 0);
+        });
+    }
+
+    @Test
     void exhaustedConnectionsAreReportedAndCauseNoFailover() {
         incident(() -> {
             long epoch = db.awaitComplete().epoch();

@@ -6,7 +6,6 @@ import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.DurableFile;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.PostgresGoal;
-import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.FinalPosition;
@@ -87,9 +86,11 @@ public final class PgDriver implements CopyDriver {
             }
             throw e;
         } catch (IOException e) {
+            if (e instanceof PgSession.Rejected rejected) {
+                rejected.fault().ifPresent(seen.faults::add);
+            }
             if (e instanceof PgSession.Rejected rejected && rejected.isRefusal()) {
                 // The server is alive, and the open session may be the last one that FCI gets.
-                seen.faults.add(CopyFacts.Fault.REFUSES_FCI);
                 seen.note = e.getMessage();
                 seen.commitsWait = false;
                 return IDLE_MILLIS;

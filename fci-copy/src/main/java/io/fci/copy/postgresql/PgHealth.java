@@ -101,9 +101,11 @@ final class PgHealth {
             }
             maintain(session, lead, found);
         } catch (IOException e) {
+            if (e instanceof PgSession.Rejected rejected) {
+                rejected.fault().ifPresent(found.faults::add);
+            }
             if (e instanceof PgSession.Rejected rejected && rejected.isRefusal()) {
-                // Neither a restart nor a failover would help.
-                found.faults.add(CopyFacts.Fault.REFUSES_FCI);
+                // A restart would not help.
                 found.notes.add(e.getMessage());
             } else {
                 found.trouble = failing + e.getMessage();

@@ -3,17 +3,26 @@ package io.fci.copy.postgresql;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fci.copy.driver.LocalConnection;
+import io.fci.core.state.CopyFacts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /// A connection over the Unix socket, with the simple query protocol and without passwords. That is all that the driver
 /// needs. The JDBC driver has no Unix sockets without a native library, and would have to be loaded during a failover.
 final class PgSession implements AutoCloseable {
     static final String TOO_MANY_CONNECTIONS = "53300";
+    private static final String UNKNOWN_DATABASE = "3D000";
+    /// For EACCES, ENOTDIR and ENOENT.
+    private static final Set<String> FILE_ERRORS = Set.of("42501", "42809", "58P01");
+    private static final Set<String> STORAGE_SOURCES = Set.of("md.c", "relmapper.c");
     private static final int PROTOCOL = 3 << 16;
     /// They override whatever the user has set for the role or the database.
     private static final String OPTIONS = "-c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0"
@@ -22,6 +31,7 @@ final class PgSession implements AutoCloseable {
             + " -c standard_conforming_strings=on -c log_statement=none -c log_min_duration_statement=-1";
 
     private final LocalConnection connection;
+    private final boolean sender;
     private boolean warned;
     private boolean inQuery;
 
@@ -29,10 +39,19 @@ final class PgSession implements AutoCloseable {
     static final class Rejected extends IOException {
         private static final long serialVersionUID = 1L;
         final String code;
+        /// The server cannot open a data file. Such errors share their codes with refusals that every copy would make.
+        final boolean isDamage;
 
-        Rejected(String code, String message) {
+        Rejected(String code, String message, boolean isDamage) {
             super(message);
             this.code = code;
+            this.isDamage = isDamage;
+        }
+
+        Optional<CopyFacts.Fault> fault() {
+            return isDamage
+                    ? Optional.of(CopyFacts.Fault.DATA_UNREADABLE)
+                    : Optional.of(CopyFacts.Fault.REFUSES_FCI).filter(_ -> isRefusal());
         }
 
         boolean isStartingUp() {
@@ -52,6 +71,7 @@ final class PgSession implements AutoCloseable {
 
     /// @param sender as a WAL sender, which runs SQL too, and does not count towards `max_connections`
     PgSession(Path socket, String user, boolean sender, Duration timeout) throws IOException {
+        this.sender = sender;
         connection = new LocalConnection(socket, timeout);
         var parameters = ("user\0" + user + "\0database\0postgres\0application_name\0fci\0options\0" + OPTIONS + "\0"
                 + (sender ? "replication\0database\0" : "") + "\0").getBytes(UTF_8);
@@ -73,7 +93,7 @@ final class PgSession implements AutoCloseable {
     /// Whether a server that has started fails every session, as with a missing library.
     static boolean isMisconfigured(IOException e) {
         return e instanceof Rejected rejected && !rejected.isStartingUp() && !rejected.isAuthentication()
-                && !rejected.code.equals(TOO_MANY_CONNECTIONS);
+                && !rejected.code.equals(TOO_MANY_CONNECTIONS) && !rejected.isDamage;
     }
 
     /// The rows of all statements. A null is an empty text.
@@ -132,7 +152,7 @@ final class PgSession implements AutoCloseable {
                 case 'N' -> warned |= error(body).code.startsWith("01");
                 case 'R' -> {
                     if (body.getInt() != 0) {
-                        throw new Rejected("28000", "the server asks for a password");
+                        throw new Rejected("28000", "the server asks for a password", false);
                     }
                 }
                 default -> {
@@ -152,14 +172,26 @@ final class PgSession implements AutoCloseable {
         return columns;
     }
 
-    private static Rejected error(ByteBuffer body) {
-        var code = "";
-        var message = "";
+    private Rejected error(ByteBuffer body) {
+        var fields = new HashMap<Character, String>();
         for (var field : new String(body.array(), UTF_8).split("\0", -1)) {
-            code = field.startsWith("C") ? field.substring(1) : code;
-            message = field.startsWith("M") ? field.substring(1) : message;
+            if (!field.isEmpty()) {
+                fields.put(field.charAt(0), field.substring(1));
+            }
         }
-        return new Rejected(code, message);
+        return new Rejected(fields.getOrDefault('C', ""), fields.getOrDefault('M', ""), isDamage(fields));
+    }
+
+    /// Messages are translated, so this reads the code, the source file (F), the function (R) and the detail (D).
+    private boolean isDamage(Map<Character, String> fields) {
+        var code = fields.getOrDefault('C', "");
+        var function = fields.getOrDefault('R', "");
+        if (function.equals("InitPostgres")) {
+            // A dropped database has no detail, except while it is being dropped. A WAL sender may lack a privilege.
+            return code.equals(UNKNOWN_DATABASE) ? fields.containsKey('D') : FILE_ERRORS.contains(code) && !sender;
+        }
+        return function.equals("ValidatePgVersion")
+                || FILE_ERRORS.contains(code) && STORAGE_SOURCES.contains(fields.getOrDefault('F', ""));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.fci.copy.postgresql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fci.copy.testing.Installation;
 import io.fci.copy.testing.MountNamespace;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
@@ -15,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each step that releases waiting commits works without the resource that the fault has used up.
 @ServerTest
@@ -138,5 +141,28 @@ class PgRecoveryStepsTest {
             session.query("update pg_database set datallowconn = true");
         }
         n1.await("is admitted", status -> status.details().facts().faults().isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rm -r base/*", "rm base/*/PG_VERSION", "rm base/*/pg_*", "chmod 0 base", "chmod 0 base/*",
+            "chmod 0 base/*/[0-9]* && rm -f base/*/pg_internal.init"})
+    void aServerThatCannotOpenItsFilesIsDamagedAndDoesNotRefuseFci(String damage) throws Exception {
+        group.start(n1);
+        var data = PgGroup.layout(n1).data();
+        try {
+            Installation.run("env", "--chdir", data, "sh", "-c", damage);
+            var damaged = n1.await("has a fault", status -> !status.details().facts().faults().isEmpty());
+            assertThat(damaged.details().facts().faults()).containsExactly(CopyFacts.Fault.DATA_UNREADABLE);
+        } finally {
+            Installation.run("chmod", "-R", "u+rwX", data.resolve("base"));
+        }
+    }
+
+    @Test
+    void aRenamedDatabaseIsNoDamageBecauseEveryCopyLacksIt() throws Exception {
+        group.start(n1);
+        group.sql(n1, "update pg_database set datname = 'other' where datname = 'postgres'");
+        var refused = n1.await("has a fault", status -> !status.details().facts().faults().isEmpty());
+        assertThat(refused.details().facts().faults()).containsExactly(CopyFacts.Fault.REFUSES_FCI);
     }
 }

@@ -32,8 +32,9 @@ final class CopyProblems {
             faults.add(CopyFacts.Fault.CANNOT_STORE);
         }
         if (report.phase() != CopyReport.Phase.PRIMARY) {
-            // A standby that cannot store data is an incomplete copy.
+            // A standby that cannot store or read data is an incomplete copy.
             faults.remove(CopyFacts.Fault.CANNOT_STORE);
+            faults.remove(CopyFacts.Fault.DATA_UNREADABLE);
         }
         var logs = "see 'fci logs " + group.name().on(node) + "'";
         for (var fault : faults) {
@@ -49,6 +50,8 @@ final class CopyProblems {
                         "correct the cause that 'fci status " + group.name() + "' shows");
                 case CANNOT_STORE -> add.accept(ProblemCode.WRITES_REFUSED, "free space or repair the volume on " + node
                         + "; the group moves once enough other copies have room");
+                case DATA_UNREADABLE -> add.accept(ProblemCode.WRITES_REFUSED,
+                        "repair the files on " + node + "; the group moves once enough other copies work");
                 case ARCHIVE_FAILS -> add.accept(ProblemCode.ARCHIVE_FAILING, "repair the archive command; " + logs);
                 case ARCHIVE_GAP -> add.accept(ProblemCode.ARCHIVE_GAP, "bring absent copies back; if the gap stays,"
                         + " take a new base backup, and then delete fci.archive in the data directory on " + node);

@@ -1,7 +1,6 @@
 package io.fci.core.placement;
 
 import io.fci.core.state.ChildGroups;
-import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.FormerData;
 import io.fci.core.state.Group;
@@ -77,7 +76,7 @@ public final class AdoptionCheck {
     private static boolean isStarting(State state, Group child, Optional<CopyReport> report) {
         return ChildGroups.isExpected(state, child) && state.nodes().get(ChildGroups.nodeOf(child)).reports()
                 && CopyStates.failure(child).isEmpty()
-                && report.filter(each -> each.details().facts().has(CopyFacts.Fault.REFUSES_FCI)).isEmpty();
+                && report.filter(each -> each.details().facts().deniesSessions()).isEmpty();
     }
 
     private static Optional<Finding> finding(Finding.Rule rule, MessageCode message, List<NodeName> nodes) {

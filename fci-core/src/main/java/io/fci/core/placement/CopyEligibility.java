@@ -63,6 +63,9 @@ public final class CopyEligibility {
         if (CopyStates.hasFault(state, group, node, CopyFacts.Fault.CERTIFICATE_REJECTED)) {
             return MessageCode.HAS_REJECTED_CERTIFICATE;
         }
+        if (CopyStates.hasFault(state, group, node, CopyFacts.Fault.DATA_UNREADABLE)) {
+            return MessageCode.HAS_UNREADABLE_COPY;
+        }
         return CopyStates.isStalled(state, group, node) ? MessageCode.HAS_STALLED_COPY : MessageCode.HAS_FULL_COPY;
     }
 

@@ -2,7 +2,6 @@ package io.fci.core.placement;
 
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Copy;
-import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.FinalPosition;
@@ -119,7 +118,7 @@ public final class MemberOffers {
 
     private boolean mayQualify(NodeName node) {
         return runs(node) && state.nodes().get(node).reports() && CopyStates.report(state, group, node)
-                .filter(report -> report.details().facts().has(CopyFacts.Fault.REFUSES_FCI)).isEmpty()
+                .filter(report -> report.details().facts().deniesSessions()).isEmpty()
                 && end.map(FinalPosition::isKnown).orElse(copy(node).standing().isIntact());
     }
 

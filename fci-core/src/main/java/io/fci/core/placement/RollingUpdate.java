@@ -140,7 +140,7 @@ public final class RollingUpdate {
     /// A fault of a running copy which shows that the next one should not follow it.
     public static Optional<CopyFacts.Fault> haltingFault(State state, Group parent, NodeName node) {
         return Stream
-                .concat(Stream.of(CopyFacts.Fault.CERTIFICATE_REJECTED),
+                .concat(Stream.of(CopyFacts.Fault.CERTIFICATE_REJECTED, CopyFacts.Fault.DATA_UNREADABLE),
                         parent.replication().restart().map(_ -> CopyFacts.Fault.SETTINGS_REJECTED).stream())
                 .filter(fault -> CopyStates.hasFault(state, parent, node, fault)).findFirst();
     }

@@ -296,12 +296,11 @@ public final class CopySupervisor {
         if (status.filter(each -> !each.dataId().equals(group.replication().copy(self).dataId())).isPresent()) {
             return Optional.of("its copy no longer has the data for which it was chosen");
         }
-        var full = CopyStates.report(state, group, self).filter(report -> report.details().cannotStore());
-        if (full.isEmpty() || !hasBetterCopies(state, group) || !hasSuccessor(state, group)) {
+        var storageFault = CopyStates.report(state, group, self).flatMap(CopySupervisor::storageFault);
+        if (storageFault.isEmpty() || !hasBetterCopies(state, group) || !hasSuccessor(state, group)) {
             storingAt = heardAt;
         } else if (heardAt - storingAt >= FAILURE_MILLIS) {
-            return Optional.of(Wording.of(CopyFaults.ofVolume(full.get()).orElse(MessageCode.CANNOT_STORE.of()))
-                    + ", while other copies have room");
+            return storageFault;
         }
         // Another primary helps only if the other copies could commit without this one.
         var others = followers(state, group);
@@ -317,7 +316,16 @@ public final class CopySupervisor {
                         2 * CopyStates.policy(group).standbyTimeoutMillis()));
     }
 
-    /// A primary that cannot store data still serves reads, so it stays unless another node may take the group.
+    private static Optional<String> storageFault(CopyReport report) {
+        if (report.details().cannotStore()) {
+            return Optional.of(Wording.of(CopyFaults.ofVolume(report).orElse(MessageCode.CANNOT_STORE.of()))
+                    + ", while other copies have room");
+        }
+        return Optional.of(Wording.of(MessageCode.DATA_UNREADABLE.of()) + ", while other copies work")
+                .filter(_ -> report.details().facts().has(CopyFacts.Fault.DATA_UNREADABLE));
+    }
+
+    /// A primary with a storage fault still serves some clients, so it stays unless another node may take the group.
     private boolean hasSuccessor(State state, Group group) {
         return Placement.best(state, group.name(), group.spec(), List.of(self)).isPresent();
     }

@@ -2,7 +2,6 @@ package io.fci.core.replication;
 
 import io.fci.core.command.Command;
 import io.fci.core.state.ChildGroups;
-import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyStanding;
 import io.fci.core.state.Group;
@@ -33,7 +32,7 @@ public final class MemberPlanner {
 
     /// Takes a status that has just arrived. One of a server that does not answer has old positions.
     void observe(CopyStatus status, long epoch, long now) {
-        if (status.trouble().isEmpty() && !status.details().facts().has(CopyFacts.Fault.REFUSES_FCI)
+        if (status.trouble().isEmpty() && !status.details().facts().deniesSessions()
                 && status.primary().filter(primary -> primary.epoch() == epoch).isPresent()) {
             unread = Optional.of(status);
             receivedAt = now;

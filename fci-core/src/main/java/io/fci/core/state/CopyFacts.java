@@ -57,11 +57,18 @@ public record CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedS
         /// The promotion of this standby would lose a declared slot.
         SLOT_NOT_READY,
         /// Other copies could not verify its certificate.
-        CERTIFICATE_REJECTED
+        CERTIFICATE_REJECTED,
+        /// New sessions fail, because data files of this copy are missing or cannot be opened.
+        DATA_UNREADABLE
     }
 
     public boolean has(Fault fault) {
         return faults.contains(fault);
+    }
+
+    /// Whether the driver may get no answer from the server, however long it waits.
+    public boolean deniesSessions() {
+        return has(Fault.REFUSES_FCI) || has(Fault.DATA_UNREADABLE);
     }
 
     public CopyFacts withPersistence(Optional<FinalPosition.Persistence> next) {

@@ -60,7 +60,8 @@ public record CopyReport(long epoch, int attempt, String run, Phase phase, Strin
 
         /// Whether it would be a worse primary than a copy that works.
         public boolean isImpaired() {
-            return volume == Volume.STALLED || cannotStore() || facts.has(CopyFacts.Fault.CERTIFICATE_REJECTED);
+            return volume == Volume.STALLED || cannotStore() || facts.has(CopyFacts.Fault.CERTIFICATE_REJECTED)
+                    || facts.has(CopyFacts.Fault.DATA_UNREADABLE);
         }
     }
 

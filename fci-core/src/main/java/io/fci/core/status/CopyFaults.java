@@ -34,6 +34,7 @@ public final class CopyFaults {
             case REFUSES_FCI -> MessageCode.REFUSES_FCI;
             case REFUSES_WRITES -> MessageCode.REFUSES_WRITES;
             case CANNOT_STORE -> MessageCode.CANNOT_STORE;
+            case DATA_UNREADABLE -> MessageCode.DATA_UNREADABLE;
             case ARCHIVE_FAILS -> MessageCode.ARCHIVE_FAILS;
             case ARCHIVE_GAP -> MessageCode.ARCHIVE_GAP;
             case STRANDED_SLOT -> MessageCode.STRANDED_SLOT;

@@ -49,7 +49,8 @@ public final class CopyStates {
     public static boolean servesReads(State state, Group group, NodeName node) {
         return isCurrentStandby(state, group, node)
                 && (!keepsLastWrites(state, group) || group.replication().copy(node).standing().isRecent())
-                && !report(state, group, node).orElseThrow().details().facts().has(CopyFacts.Fault.ADMITS_NO_CLIENTS);
+                && !report(state, group, node).orElseThrow().details().facts().has(CopyFacts.Fault.ADMITS_NO_CLIENTS)
+                && !hasFault(state, group, node, CopyFacts.Fault.DATA_UNREADABLE);
     }
 
     /// The node whose copy may still act as the primary, although the group has no owner.

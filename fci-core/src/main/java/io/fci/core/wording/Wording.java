@@ -127,6 +127,8 @@ public final class Wording {
             case VOLUME_FULL -> "its data volume is full";
             case REFUSES_FCI -> "its server refuses FCI's requests, or is too busy for them";
             case REFUSES_WRITES -> "its server refuses writes";
+            case DATA_UNREADABLE -> "its server cannot open its data files";
+            case HAS_UNREADABLE_COPY -> "has a copy whose data files cannot be opened";
             case CANNOT_STORE -> "its server cannot write to its disk";
             case ARCHIVE_FAILS -> "its WAL is not being archived";
             case ARCHIVE_GAP -> "the WAL archive has a gap";

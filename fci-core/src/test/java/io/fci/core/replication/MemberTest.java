@@ -10,8 +10,12 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.explain.Explain;
+import io.fci.core.health.ObservedHealth;
+import io.fci.core.health.Problem;
+import io.fci.core.health.ProblemCode;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.RollingUpdate;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyStanding;
 import io.fci.core.state.Drain;
@@ -374,6 +378,22 @@ class MemberTest {
         }
         cluster.runFor(12_000);
         assertThat(cluster.owner(DB)).contains(asynchronous ? C : B);
+        assertThat(cluster.commits()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPrimaryThatCannotOpenItsFilesMovesOnlyIfOthersWork(boolean asynchronous) {
+        create(asynchronous);
+        cluster.hosts.values().forEach(host -> host.copy.faults.add(CopyFacts.Fault.DATA_UNREADABLE));
+        long epoch = cluster.db().owner().orElseThrow().epoch();
+        cluster.runFor(60_000);
+        assertThat(cluster.db().owner().orElseThrow().epoch()).isEqualTo(epoch);
+        assertThat(ObservedHealth.of(cluster.state).problems()).extracting(Problem::code)
+                .contains(ProblemCode.WRITES_REFUSED).doesNotContain(ProblemCode.COPY_REFUSES_FCI);
+        List.of(B, C).forEach(node -> copy(node).faults.clear());
+        cluster.runFor(20_000);
+        assertThat(cluster.owner(DB).orElseThrow()).isNotEqualTo(A);
         assertThat(cluster.commits()).isTrue();
     }
 }
