@@ -4,7 +4,6 @@ import com.google.protobuf.FieldMask;
 import io.fci.cli.apply.PlannedChange.Action;
 import io.fci.cli.apply.PlannedChange.Effect;
 import io.fci.cli.file.GroupYaml;
-import io.fci.cli.output.CopyLines;
 import io.fci.cli.output.GroupSecrets;
 import io.fci.cli.output.ShortNames;
 import io.fci.client.ConflictException;
@@ -14,6 +13,7 @@ import io.fci.client.InvalidException;
 import io.fci.client.NotFoundException;
 import io.fci.client.OperationHandle;
 import io.fci.client.PreconditionException;
+import io.fci.v1.CopyStatus;
 import io.fci.v1.CreateGroupRequest;
 import io.fci.v1.DeleteGroupRequest;
 import io.fci.v1.ErrorReason;
@@ -201,7 +201,9 @@ final class ChangeRehearsal {
     }
 
     static boolean mayRun(Group group) {
-        return !CopyLines.place(group.getStatus()).isEmpty() || group.getStatus().hasWait();
+        var status = group.getStatus();
+        return !status.getOwner().isEmpty() || status.hasWait()
+                || status.getCopiesList().stream().anyMatch(copy -> copy.getState() == CopyStatus.State.STATE_ONLINE);
     }
 
     private static String stopping(String name) {

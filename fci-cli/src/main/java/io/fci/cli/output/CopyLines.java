@@ -14,10 +14,11 @@ public final class CopyLines {
 
     private CopyLines() {}
 
-    /// The owner, or the nodes on which a group without one is online.
+    /// The owner, or the nodes on which a group on every node is online. A running standby owns nothing.
     public static String place(GroupStatus status) {
         return status.getOwner().isEmpty()
-                ? status.getCopiesList().stream().filter(copy -> copy.getState() == CopyStatus.State.STATE_ONLINE)
+                ? status.getCopiesList().stream().filter(copy -> copy.getRole() == CopyStatus.Role.ROLE_UNSPECIFIED)
+                        .filter(copy -> copy.getState() == CopyStatus.State.STATE_ONLINE)
                         .map(copy -> ShortNames.of(copy.getNode())).collect(Collectors.joining(","))
                 : ShortNames.of(status.getOwner());
     }

@@ -2,6 +2,9 @@ package io.fci.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.v1.CopyStatus;
+import io.fci.v1.Group;
+import io.fci.v1.GroupStatus;
 import io.fci.v1.Node;
 import io.fci.v1.NodeStatus;
 import java.util.List;
@@ -18,6 +21,18 @@ class TablesTest {
                 "NODES  STATE  SINCE  GROUPS  NOTE       VERSION",
                 "n1     up     -      0       -          0.2.0",
                 "n2     up     -      0       slow disk  unknown");
+    }
+
+    @Test
+    void theStandbysOfAGroupWithoutAnOwnerAreNotShownAsOwners() {
+        assertThat(ownerlessRow(CopyStatus.Role.ROLE_STANDBY)).doesNotContain("n1", "n2");
+        assertThat(ownerlessRow(CopyStatus.Role.ROLE_UNSPECIFIED)).as("a group on every node").contains("n1,n2");
+    }
+
+    private static String ownerlessRow(CopyStatus.Role role) {
+        var copy = CopyStatus.newBuilder().setRole(role).setState(CopyStatus.State.STATE_ONLINE);
+        var status = GroupStatus.newBuilder().addCopies(copy.setNode("n1").build()).addCopies(copy.setNode("n2"));
+        return Tables.groups("", List.of(Group.newBuilder().setName("cache").setStatus(status).build())).getLast();
     }
 
     @Test
