@@ -52,7 +52,7 @@ public enum ProblemCode {
     /// The group runs on a node without a working daemon.
     GROUP_UNMONITORED(Severity.WARNING),
     /// Resources of the group have failed three times, at most 15 minutes apart. It ends with `fci clear`, or after
-    /// twice the last interval, and at least a minute, without a failure.
+    /// twice the last interval, and at least a minute, without a failure. The count then starts again.
     CRASH_LOOP(Severity.WARNING),
     /// A resource has exited during maintenance.
     RESOURCE_EXITED(Severity.WARNING),
@@ -63,7 +63,7 @@ public enum ProblemCode {
     /// A copy is not in sync, its volume or its certificate does not work, or a service on every node does not run on
     /// one of them.
     COPY_INCOMPLETE(Severity.WARNING),
-    /// The primary refuses writes, or its data volume is full.
+    /// The primary refuses writes, its data volume is full, or it cannot open its data files.
     WRITES_REFUSED(Severity.CRITICAL),
     /// A copy's server is alive but refuses FCI, so FCI can neither check it nor change its role.
     COPY_REFUSES_FCI(Severity.WARNING),
