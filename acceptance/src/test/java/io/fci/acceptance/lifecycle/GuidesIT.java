@@ -113,6 +113,9 @@ class GuidesIT {
         run("n1", "fci create orders --ip 10.77.0.50/24 --name orders.fci.internal --unit nginx --preferred n1");
         run("n1", "fci notify add chat --program /bin/true");
         awaitHealth();
+        // The checklist rebuilds the copy on n3.
+        run("n1", "fci move db n1");
+        awaitHealth();
         var outputs = new HashMap<String, String>();
         for (var command : Stream.concat(page.block("fci validate").lines(), page.secondColumn().stream()).toList()) {
             if (command.matches("fci (validate|status).*")) {

@@ -119,7 +119,7 @@ public record StateChecks(NodeName self, State state, boolean quorum) {
         if (!quorum) {
             return CheckId.HEALTH.skipped(node.name(), outOfDate());
         }
-        var remedy = "Read the log of " + node.name() + "; the troubleshooting guide explains each message.";
+        var remedy = "Read the log of " + node.name() + "; the troubleshooting guide explains common messages.";
         return switch (node.life()) {
             case Life.Never _ -> CheckId.HEALTH.failure(node.name(), "has never joined", remedy);
             case Life.Down(var _, var why) ->
