@@ -36,7 +36,7 @@ final class PgStandby implements PgStage {
     private final CopyObservation seen;
     private Optional<CopyGoal.Follow> upstream;
     private final PgQuestions questions;
-    private Row row = new Row(0, 0, "", false, false);
+    private Row row = new Row(0, 0, "", false, false, false);
     private Optional<Row> identified = Optional.empty();
     private long replayedAt;
     private long streamedAt;
@@ -49,9 +49,11 @@ final class PgStandby implements PgStage {
     private int receiverChanges;
     private long pauseCheckedAt = Long.MIN_VALUE / 2;
     private String problem = "";
+    /// The problem is only that the primary answers no question.
+    private boolean unanswered;
 
     /// @param receiver the process ID of the WAL receiver; may be empty
-    private record Row(long replayed, long received, String receiver, boolean idle, boolean paused) {
+    private record Row(long replayed, long received, String receiver, boolean streams, boolean idle, boolean paused) {
         long end() {
             return Math.max(replayed, received);
         }
@@ -90,7 +92,9 @@ final class PgStandby implements PgStage {
             driver.server().configure(PgConfig.Managed.SEALED, now);
         }
         boolean configured = observe(now);
-        seen.catchingUp = wanted.isPresent() && (upstream.isEmpty() || row.receiver().isEmpty() || !problem.isEmpty());
+        // A primary that admits no new session may need this copy as its successor. TCP keepalives prove the stream.
+        boolean lags = !problem.isEmpty() && !(unanswered && row.streams());
+        seen.catchingUp = wanted.isPresent() && (upstream.isEmpty() || row.receiver().isEmpty() || lags);
         // A paused replay neither changes its upstream nor releases the commits that wait for it.
         boolean blocks = goal.needed() && (!upstream.equals(wanted) || wanted.isEmpty() || row.receiver().isEmpty()
                 || driver.server().config.fixed.waitsForReplay());
@@ -113,7 +117,7 @@ final class PgStandby implements PgStage {
             throw new CopyFailure("somebody has promoted this standby outside FCI");
         }
         var next = new Row(Long.parseLong(columns.get(5)), Long.parseLong(columns.get(6)), columns.get(3),
-                columns.get(4).equals("t"), columns.get(7).equals("t"));
+                !columns.get(9).isEmpty(), columns.get(4).equals("t"), columns.get(7).equals("t"));
         replayedAt = next.replayed() != row.replayed() ? now : replayedAt;
         streamedAt = next.received() > furthest ? now : streamedAt;
         furthest = Math.max(furthest, next.received());
@@ -123,7 +127,7 @@ final class PgStandby implements PgStage {
         seen.enter(CopyReport.Phase.STANDBY);
         seen.position = new CopyPosition(seen.position.term(), row.end());
         seen.backlogBytes = row.end() - row.replayed();
-        if (!columns.get(9).isEmpty() && upstream.isPresent() && !row.paused() && now - streamedAt < SILENT_MILLIS) {
+        if (row.streams() && upstream.isPresent() && !row.paused() && now - streamedAt < SILENT_MILLIS) {
             seen.replayLag = OptionalLong.of(Math.max(row.end(), Long.parseLong(columns.get(9))) - row.replayed());
         }
         seen.note = row.paused() ? "its replay is paused" : problem;
@@ -218,6 +222,7 @@ final class PgStandby implements PgStage {
         if (now - Math.max(streamedAt, replayedAt) < quietMillis || row.paused() || seen.volumeStalled) {
             leave();
             problem = seen.volumeStalled ? "it waits for its data volume" : "";
+            unanswered = false;
             behindSince = NEVER;
             return CopyDriver.IDLE_MILLIS;
         }
@@ -232,6 +237,7 @@ final class PgStandby implements PgStage {
         }
         behindSince = answer.get().equals("behind") ? Math.min(behindSince, now) : NEVER;
         problem = behindSince == NEVER ? "" : "it reaches the primary but does not stream from it; see its log";
+        unanswered = false;
         boolean stuck = behindSince <= now - STUCK_MILLIS;
         // The replay replaces the receiver after each damaged record, so one that stays is no reason for a clone.
         if (stuck && !row.receiver().isEmpty() && now - receiverSince >= HUNG_RECEIVER_MILLIS) {
@@ -254,6 +260,7 @@ final class PgStandby implements PgStage {
             return questions.ask(primary, column, now);
         } catch (IOException e) {
             problem = "it cannot reach the primary: " + e.getMessage();
+            unanswered = true;
             behindSince = NEVER;
             return Optional.empty();
         }

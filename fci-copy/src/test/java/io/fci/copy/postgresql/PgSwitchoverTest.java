@@ -34,6 +34,15 @@ class PgSwitchoverTest {
     }
 
     @Test
+    void aStandbyThatStreamsFromAPrimaryWithoutNewSessionsIsNotBehind() throws Exception {
+        group.start(n1);
+        group.attach(n2.start());
+        group.sql(n1, "update pg_database set datname = 'other' where datname = 'postgres'");
+        var unanswered = n2.await("gets no answer", status -> status.details().note().contains("cannot reach"));
+        assertThat(unanswered.details().catchingUp()).isFalse();
+    }
+
+    @Test
     void aKilledShutdownHasNoKnownFinalPosition() throws Exception {
         group.start(n1);
         try (var checkpoint = n1.hold(step -> step.is(SYNC, "main/pg_xact.*"))) {
