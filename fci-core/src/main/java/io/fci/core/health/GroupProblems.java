@@ -259,7 +259,9 @@ final class GroupProblems {
             return "install a valid certificate on " + copy.node() + ", and reload its server";
         }
         if (CopyStates.hasFault(state, group, copy.node(), CopyFacts.Fault.DATA_UNREADABLE)) {
-            return "repair the files on " + copy.node() + ", or run 'fci rebuild " + name + " " + copy.node() + "'";
+            boolean mayErase = copy.role() == CopyView.Role.STANDBY && copy.condition() != CopyView.Condition.KEPT;
+            return "repair the files on " + copy.node()
+                    + (mayErase ? ", or run 'fci rebuild " + name + " " + copy.node() + "'" : "");
         }
         if (!copy.volumeWorks()) {
             return "repair the data volume on " + copy.node();

@@ -60,8 +60,8 @@ public enum ProblemCode {
     NO_STANDBY(Severity.WARNING),
     /// Too few [copies](replication.md) of the group's data acknowledge commits, or the primary's volume has stalled.
     COMMITS_WAIT(Severity.CRITICAL),
-    /// A copy is not in sync, its volume or its certificate does not work, or a service on every node does not run on
-    /// one of them.
+    /// A copy is not in sync, its volume, data files or certificate do not work, or a service on every node does not
+    /// run on one of them.
     COPY_INCOMPLETE(Severity.WARNING),
     /// The primary refuses writes, its data volume is full, or it cannot open its data files.
     WRITES_REFUSED(Severity.CRITICAL),

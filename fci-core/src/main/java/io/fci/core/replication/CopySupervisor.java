@@ -242,7 +242,9 @@ public final class CopySupervisor {
             // A kill would not end it, and a restart would meet the same volume.
             return Optional.empty();
         }
-        if (heardAt - healthyAt >= FAILURE_MILLIS) {
+        // A restart would meet the same files, and end the sessions that still work. See roleFailure.
+        boolean unreadable = !stalled && CopyStates.hasFault(state, group, self, CopyFacts.Fault.DATA_UNREADABLE);
+        if (heardAt - healthyAt >= FAILURE_MILLIS && !unreadable) {
             return Optional.of(stalled
                     ? "its data volume has not responded for " + Times.period(FAILURE_MILLIS)
                             + ", while those of other copies work"

@@ -386,11 +386,14 @@ class MemberTest {
     void aPrimaryThatCannotOpenItsFilesMovesOnlyIfOthersWork(boolean asynchronous) {
         create(asynchronous);
         cluster.hosts.values().forEach(host -> host.copy.faults.add(CopyFacts.Fault.DATA_UNREADABLE));
+        copy(A).trouble = "it accepts no connection";
         long epoch = cluster.db().owner().orElseThrow().epoch();
         cluster.runFor(60_000);
         assertThat(cluster.db().owner().orElseThrow().epoch()).isEqualTo(epoch);
         assertThat(ObservedHealth.of(cluster.state).problems()).extracting(Problem::code)
                 .contains(ProblemCode.WRITES_REFUSED).doesNotContain(ProblemCode.COPY_REFUSES_FCI);
+        assertThat(ObservedHealth.of(cluster.state).problems()).extracting(Problem::remedy)
+                .as("a rebuild of the primary would be refused").noneMatch(remedy -> remedy.contains("rebuild db a"));
         List.of(B, C).forEach(node -> copy(node).faults.clear());
         cluster.runFor(20_000);
         assertThat(cluster.owner(DB).orElseThrow()).isNotEqualTo(A);

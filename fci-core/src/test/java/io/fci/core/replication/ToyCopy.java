@@ -49,6 +49,7 @@ final class ToyCopy {
     /// For how many steps it still loads its data.
     int loading;
     CopyReport.Volume volume = CopyReport.Volume.WORKS;
+    String trouble = "";
     Optional<FormerData> former = Optional.empty();
     final SortedSet<CopyFacts.Fault> faults = new TreeSet<>();
     CopyFacts.Settings settings = CopyFacts.Settings.NONE;
@@ -222,7 +223,7 @@ final class ToyCopy {
                     new CopyReport.Details(0, 0, false, "", "connection refused"), Optional.empty());
         }
         return new CopyStatus(run, phase, dataId, position, Optional.of(new CopyReport.Offer(position, term))
-                .filter(_ -> sealed), "",
+                .filter(_ -> sealed), trouble,
                 new CopyReport.Details(0, 0, lead.isPresent() && committed < writes.size(), "", "", false, end,
                         volume,
                         new CopyFacts(persistence, faults, "", former.filter(_ -> dataId.isEmpty()), settings)),
