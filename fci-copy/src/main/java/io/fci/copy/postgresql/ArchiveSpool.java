@@ -41,8 +41,24 @@ final class ArchiveSpool {
 
     /// Those in the server's directory that are whole and belong to the set.
     List<WalFiles.Segment> candidates(WalRanges needed) throws IOException {
-        return wal.segmentsIn(wal.directory()).stream().filter(each -> needed.contains(each) && wal.isComplete(each))
-                .toList();
+        var present = wal.segmentsIn(wal.directory());
+        var found = new ArrayList<WalFiles.Segment>();
+        for (var segment : present) {
+            if (needed.contains(segment) && (wal.isComplete(segment) || hasSuccessor(segment, present))) {
+                found.add(segment);
+            }
+        }
+        return found;
+    }
+
+    /// A power failure can lose the last status file. The server syncs a segment before it writes to the next one.
+    private boolean hasSuccessor(WalFiles.Segment segment, List<WalFiles.Segment> present) throws IOException {
+        for (var next : present) {
+            if (next.number() == segment.number() + 1 && next.timeline() >= segment.timeline() && wal.isWritten(next)) {
+                return wal.isWritten(segment);
+            }
+        }
+        return false;
     }
 
     /// The same on a primary, for earlier timelines. It has replayed them, even if their status files were never

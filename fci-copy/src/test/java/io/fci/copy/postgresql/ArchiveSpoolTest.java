@@ -3,8 +3,11 @@ package io.fci.copy.postgresql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,5 +29,25 @@ class ArchiveSpoolTest {
         }
         spool.trim(free);
         assertThat(spool.segments()).hasSize(kept).endsWith(new WalFiles.Segment(1, 10));
+    }
+
+    /// Segment 5 has lost its status file. The next one may belong to a later timeline, or be a recycled file.
+    @ParameterizedTest
+    @CsvSource({"1, 6, true", "2, 6, true", "1, 2, false"})
+    void aSegmentWithoutAStatusFileIsWholeIfTheNextOneIsWritten(long timeline, long pagesOf, boolean whole,
+            @TempDir Path volume) throws IOException {
+        var layout = new PgLayout(volume.resolve("main"), volume, volume, 4 * SEGMENT_BYTES);
+        var wal = new WalFiles(Files.createDirectories(layout.wal()), SEGMENT_BYTES);
+        var segment = new WalFiles.Segment(1, 5);
+        var next = new WalFiles.Segment(timeline, 6);
+        writeHeader(wal.file(segment), 5);
+        writeHeader(wal.file(next), pagesOf);
+        assertThat(new ArchiveSpool(layout, wal).candidates(WalRanges.of(List.of(segment, next))))
+                .isEqualTo(whole ? List.of(segment) : List.of());
+    }
+
+    private static void writeHeader(Path file, long number) throws IOException {
+        Files.write(file,
+                ByteBuffer.allocate(16).order(ByteOrder.nativeOrder()).putLong(8, number * SEGMENT_BYTES).array());
     }
 }
