@@ -139,9 +139,11 @@ public final class CopyEligibility {
         var wanted = members.isEmpty() || members.equals(needed)
                 ? MessageCode.ONE_OF.join(needed)
                 : Message.text(Majority.list(members, "and"));
+        // An asynchronous group has no in-sync set, although the log lists its last primary there.
+        var inSync = CopyStates.keepsLastWrites(state, group) ? List.<NodeName>of() : needed;
         var clauses = Verdicts.of(state, group.name(), group.spec()).stream()
                 .filter(verdict -> ChildGroups.on(state, group, verdict.node()).isPresent())
-                .map(verdict -> (needed.contains(verdict.node()) ? MessageCode.AND_IN_SYNC : MessageCode.NODE_IS)
+                .map(verdict -> (inSync.contains(verdict.node()) ? MessageCode.AND_IN_SYNC : MessageCode.NODE_IS)
                         .of(verdict.node(), verdict.obstacle().orElse(MessageCode.IS_ELIGIBLE.of())))
                 .toList();
         return Optional.of(MessageCode.NO_COMPLETE_COPY.of(MessageCode.CLAUSES.join(clauses),
