@@ -12,6 +12,7 @@ import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
+import io.fci.core.status.CopyStates;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,11 +54,14 @@ final class ChildSpecRules {
                 "cannot add, remove or rename its replicated resource,"
                         + " or move its data; delete it, which keeps the data, and create it again");
         var inSync = stored.replication().inSync();
+        var lost = CopyStates.keepsLastWrites(state, stored)
+                ? "the copy with its last writes"
+                : "its last in-sync copy";
         refuseIf(
                 !inSync.isEmpty() && inSync.stream().anyMatch(stored.spec()::lists)
                         && inSync.stream().noneMatch(spec::lists),
                 "spec.placement.possible_nodes",
-                "would lose its last in-sync copy; keep one of " + Verdicts.join(inSync));
+                "would lose " + lost + "; keep one of " + Verdicts.join(inSync));
         var needed = stored.replication().copies().keySet().stream().filter(node -> stored.spec().lists(node)
                 && !spec.lists(node) && !inSync.contains(node) && MemberRules.isNeeded(state, stored, node)).toList();
         refuseIf(!needed.isEmpty(), "spec.placement.possible_nodes", "may have its last writes on "

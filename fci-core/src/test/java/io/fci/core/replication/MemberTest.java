@@ -72,6 +72,14 @@ class MemberTest {
         assertThat(isIntact(B)).isTrue();
     }
 
+    @Test
+    void anUpdateMayNotDropTheAsynchronousPrimary() {
+        create(true);
+        var outcome = cluster.update(DB, ToyCluster.database(List.of(B, C), OptionalInt.empty(), true, 0));
+        assertThat(((Outcome.Refused) outcome).refusal().message())
+                .contains("would lose the copy with its last writes; keep one of a");
+    }
+
     @ParameterizedTest
     @EnumSource(FinalPosition.Persistence.class)
     void staleCopiesAreListedAsStandbysOnlyIfOneWouldTakeOver(FinalPosition.Persistence persistence) {
