@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Test;
 
 /// PostgreSQL with `allow_data_loss`, whose standbys count only while they are known to keep up.
 @Tag("agents")
-@Tag("full")
 class AsynchronousDatabaseIT {
     @AutoClose
     private final PostgresLab db = new PostgresLab(false);
