@@ -166,8 +166,11 @@ class ClientNetworkIT {
             lab.heal(node);
         });
         keepsRoutes(node -> {
-            eventually("the routes are recorded", LIMIT, () -> lab.nodeFile(node).resolveSibling("run/routes"),
-                    Files::exists);
+            // The guard may record the two routes one at a time.
+            var file = lab.nodeFile(node).resolveSibling("run/routes");
+            eventually("both routes are recorded", LIMIT,
+                    () -> on(node, "[ ! -e %s ] || ip route showdump < %1$s".formatted(file)),
+                    recorded -> recorded.contains("10.78.0.0/24") && recorded.contains("10.1.0.0/16"));
             ProcessHandle.of(Places.guard(node)).orElseThrow().destroyForcibly();
         });
     }
