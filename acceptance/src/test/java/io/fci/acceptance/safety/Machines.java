@@ -96,12 +96,7 @@ final class Machines {
         for (var node : lab.plan.nodes()) {
             scene.restart(node);
         }
-        // A leader that owns more than others hands over, and none is to do that here.
-        if (scene.instance.online().owner().equals(lab.seen().leader())) {
-            lab.fci("move", scene.instance.group()).orFail();
-        }
-        scene.answeredAfter(scene.instance.online().epoch() - 1);
-        var leader = lab.seen().leader();
+        var leader = leaderWithoutTheGroup(scene);
         for (var hour : List.of("+1h", "-1h")) {
             long epoch = scene.instance.online().epoch();
             scene.answeredAfter(epoch - 1);
@@ -116,6 +111,18 @@ final class Machines {
                     .isGreaterThan(Duration.ofMinutes(50));
         }
         step(clocks, leader, "+0");
+    }
+
+    /// A leader that owns the group transfers leadership, and may choose the very node to which the group is moving.
+    private static String leaderWithoutTheGroup(Scene scene) {
+        var group = scene.instance.group();
+        return eventually("a follower owns the group", Scene.FAILOVER, () -> {
+            if (scene.instance.online().owner().equals(scene.lab.seen().leader())) {
+                scene.lab.fci("move", group).orFail();
+            }
+            return scene.lab.seen();
+        }, seen -> seen.online(group) && !seen.leader().isEmpty()
+                && !seen.group(group).orElseThrow().owner().equals(seen.leader())).leader();
     }
 
     /// How far the time of the latest operation is from the time here.
