@@ -198,8 +198,8 @@ public final class FailoverInstance {
         return requires(Requirement.newBuilder().setGroup(Requirement.OnlineGroup.newBuilder().setName(name)).build());
     }
 
-    /// Runs the group beside an in-sync standby of a replicated group, or beside its primary if there is none, like
-    /// `--require standby:NAME`.
+    /// Runs the group beside a replicated group's standby that is ready for reads, or beside its primary if there is
+    /// none, like `--require standby:NAME`.
     public FailoverInstance requiresStandby(String name) {
         return requires(Requirement.newBuilder()
                 .setGroup(Requirement.OnlineGroup.newBuilder().setName(name).setStandby(true)).build());

@@ -25,7 +25,7 @@ public final class ReplicationOptions {
     private Integer minCopies;
 
     @Option(names = "--read-ip", paramLabel = "ADDRESS/LEN", description = "Also create the group NAME-read, whose"
-            + " virtual IP follows an in-sync standby.")
+            + " virtual IP follows a standby that is ready for reads.")
     private String readAddress;
 
     public boolean isGiven() {

@@ -12,7 +12,7 @@ public sealed interface GroupRequirement permits GroupRequirement.OnlineGroup, N
         ANYWHERE("group:"),
         /// An online child of a group that runs on every node.
         SAME_NODE("local:"),
-        /// An in-sync standby, or the primary if there is none.
+        /// A standby that is ready for reads, or the primary if there is none.
         STANDBY("standby:");
 
         private final String prefix;

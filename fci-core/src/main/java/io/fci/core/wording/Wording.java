@@ -44,9 +44,9 @@ public final class Wording {
             // Groups on every node, and replicated data
             case RUNS_ON_EVERY_NODE -> "it runs on every node";
             case NO_LOCAL_COPY -> "has no online copy of {0}";
-            case NO_LOCAL_STANDBY -> "has no in-sync standby of {0}";
+            case NO_LOCAL_STANDBY -> "has no standby of {0} that is ready for reads";
             case LOST_LOCAL_COPY -> "had no online copy of {0}";
-            case LOST_LOCAL_STANDBY -> "had no in-sync standby of {0}";
+            case LOST_LOCAL_STANDBY -> "had no standby of {0} that was ready for reads";
             case COPY_TO_BE_UPDATED -> "{0} was about to be updated on {1}";
             case COPY_FAILED_ON -> "its copy on {0} is not running: {1}";
             case NO_NODE_FOR_COPY -> "no possible node is up and takes groups";

@@ -13,6 +13,7 @@ import io.fci.core.explain.Explain;
 import io.fci.core.health.ObservedHealth;
 import io.fci.core.health.Problem;
 import io.fci.core.health.ProblemCode;
+import io.fci.core.placement.LocalRequirements;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.RollingUpdate;
 import io.fci.core.state.CopyFacts;
@@ -22,6 +23,8 @@ import io.fci.core.state.Drain;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.GroupRequirement.OnlineGroup;
+import io.fci.core.state.GroupRequirement.Where;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
@@ -29,6 +32,7 @@ import io.fci.core.state.Ownership;
 import io.fci.core.state.Replication;
 import io.fci.core.state.ResourceName;
 import io.fci.core.status.CopyStates;
+import io.fci.core.wording.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// When an asynchronous standby counts as intact, and when a primary with a full volume moves.
+/// When a standby counts as intact or ready for reads, and when a primary with a full volume moves.
 class MemberTest {
     private final ToyCluster cluster = new ToyCluster(ToyCopy.Flaw.NONE);
 
@@ -406,5 +410,18 @@ class MemberTest {
         cluster.runFor(20_000);
         assertThat(cluster.owner(DB).orElseThrow()).isNotEqualTo(A);
         assertThat(cluster.commits()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStandbyThatAdmitsNoClientsIsExplainedAsNotReadyForReads(boolean asynchronous) {
+        create(asynchronous);
+        var requirement = new OnlineGroup(DB, Where.STANDBY);
+        copy(B).faults.add(CopyFacts.Fault.ADMITS_NO_CLIENTS);
+        cluster.runUntil("b serves no reads", () -> !LocalRequirements.passes(cluster.state, requirement, B));
+        assertThat(CopyStates.isCurrentStandby(cluster.state, cluster.db(), B)).as("b still has the data").isTrue();
+        assertThat(LocalRequirements.passes(cluster.state, requirement, C)).isTrue();
+        assertThat(Wording.of(LocalRequirements.failure(requirement)))
+                .isEqualTo("has no standby of db that is ready for reads");
     }
 }
