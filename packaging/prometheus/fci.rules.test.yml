@@ -457,5 +457,5 @@ tests:
         exp_alerts:
           - exp_labels: {job: fci, severity: warning, group: db, copy: b}
             exp_annotations:
-              summary: The copy of group db on b is not running or not up to date.
+              summary: The copy of group db on b is stopped, behind or impaired.
               runbook: docs/troubleshooting.md#fcicopyincomplete

@@ -112,7 +112,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The copy of group {{ $labels.group }} on {{ $labels.copy }} is not running or not up to date."
+          summary: "The copy of group {{ $labels.group }} on {{ $labels.copy }} is stopped, behind or impaired."
           runbook: docs/troubleshooting.md#fcicopyincomplete
 
       - alert: FciRequirementFailed

@@ -199,7 +199,7 @@ public final class FailoverInstance {
     }
 
     /// Runs the group beside a replicated group's standby that is ready for reads, or beside its primary if there is
-    /// none, like `--require standby:NAME`.
+    /// none, like `--requires standby:NAME`.
     public FailoverInstance requiresStandby(String name) {
         return requires(Requirement.newBuilder()
                 .setGroup(Requirement.OnlineGroup.newBuilder().setName(name).setStandby(true)).build());
