@@ -9,8 +9,9 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a release decided is decided by this one, too: its nodes share a log with these while a cluster is upgraded, and what they
 /// recorded is replayed for ever. A failure here means two nodes with two truths: put the changed rule behind a feature
@@ -40,14 +41,21 @@ class DecisionsTest {
         return replayAll("fourth-release.decisions");
     }
 
-    @Test
+    @TestFactory
     @Tag("thorough")
-    void theFourthReleaseAcceptedEachOfItsCommands() throws IOException {
-        var accepted = Decisions.read(GOLDEN.resolve("fourth-release.decisions")).stream()
+    Stream<DynamicTest> theFifthReleaseDecidedAlike() throws IOException {
+        return replayAll("fifth-release.decisions");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fourth-release, 62", "fifth-release, 63"})
+    @Tag("thorough")
+    void aReleaseAcceptedEachOfItsCommands(String release, int commands) throws IOException {
+        var accepted = Decisions.read(GOLDEN.resolve(release + ".decisions")).stream()
                 .flatMap(log -> log.decisions().stream())
                 .filter(decision -> decision.outcomes().getFirst() instanceof Outcome.Accepted)
                 .map(decision -> decision.entry().proposals().getFirst().command().getClass().getSimpleName());
-        assertThat(accepted.distinct()).hasSize(62);
+        assertThat(accepted.distinct()).hasSize(commands);
     }
 
     private static Stream<DynamicTest> replayAll(String file) throws IOException {

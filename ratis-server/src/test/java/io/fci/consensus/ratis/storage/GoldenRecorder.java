@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 /// seed where the log must have something that is rare; never again for the same name.
 final class GoldenRecorder {
     private static final int ENTRIES = 600;
-    private static final int CANDIDATES = 5_000;
+    private static final int CANDIDATES = 50_000;
     private static final int STATES = 300;
     private static final long SEED = 20_260_101;
 

@@ -223,27 +223,41 @@ class GoldenTest {
                 .anyMatch(group -> !group.replication().inSync().isEmpty());
     }
 
+    /// Recorded by commit c1c76e6f, at feature level 5.
     @Test
-    void theLogOfTheFourthReleaseHasEveryCommandFieldAndValueOfItsLevel() throws IOException {
+    void theLogAndSnapshotOfTheFifthReleaseAreUnchanged() throws IOException {
+        assertThat(digest(log("fifth-release")))
+                .isEqualTo("59967d4be7f94621e5f5fa10dd65bce4ba63b11ad5fa83f1f9533e8066693c67");
+        var state = SnapshotFile.read(GOLDEN.resolve("fifth-release.snapshot"), 7, 4_711).state();
+        assertThat(StateDigest.of(state).hex())
+                .isEqualTo("b3972573aa8cd7618a8703afbdfed62efe2958bf8931a6a840c2b5868698ce19");
+        assertThat(state.featureLevel()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fourth-release, 4, 62", "fifth-release, 5, 63"})
+    void theLogOfAReleaseHasEveryCommandFieldAndValueOfItsLevel(String release, int level, int commands)
+            throws IOException {
         var released = LogSchema.released();
         var missing = LogSchema.declared(EntryProto.Entry.getDescriptor());
-        missing.removeIf(element -> released.getOrDefault(element, Feature.NEWEST) > 4
+        missing.removeIf(element -> released.getOrDefault(element, Integer.MAX_VALUE) > level
                 || LogSchema.isOnlyInSnapshots(element));
         assertThat(missing).anyMatch(element -> element.startsWith("GroupSpec.every_node="))
                 .anyMatch(element -> element.startsWith("Command.change_copies="));
-        var entries = log("fourth-release");
+        var entries = log(release);
         for (var entry : entries) {
             missing.removeAll(LogSchema.used(EntryProto.Entry.parseFrom(EntryCodec.encode(entry))));
         }
         assertThat(missing).isEmpty();
         assertThat(entries.stream().flatMap(e -> e.proposals().stream()).map(Proposal::command).map(Object::getClass)
-                .collect(Collectors.toSet())).hasSize(62);
+                .collect(Collectors.toSet())).hasSize(commands);
     }
 
-    /// Format 1, written by the commits 8e47cbb4 and 6bcf2058.
+    /// Format 1, written by the commits 8e47cbb4, 6bcf2058 and c1c76e6f.
     @ParameterizedTest
     @CsvSource({"third-release, 5729f1cd6bbee57db292c74ed774655862814f747a758014d145c2be07cae951",
-            "fourth-release, 9e510f4d7cd356f381f9449b543a4e2c4e2853100b0db234472455c7a51b9783"})
+            "fourth-release, 9e510f4d7cd356f381f9449b543a4e2c4e2853100b0db234472455c7a51b9783",
+            "fifth-release, 591d75c7164dde4c1ec184ca76a83194f1048324a9e3c92c59f0917b9354c228"})
     void theBackupOfAReleaseRestores(String release, String digest) throws IOException {
         final State before;
         try (var in = Files.newInputStream(GOLDEN.resolve(release + ".backup"))) {
