@@ -9,7 +9,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The service runs on Java 17. Its test needs a JDK 25, because the test kit does. -->
     <maven.compiler.release>17</maven.compiler.release>
-    <fci.version>0.4.0</fci.version>
+    <fci.version>0.5.0</fci.version>
     <grpc.version>1.83.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
   </properties>

@@ -2,7 +2,7 @@
 # Sourced after packages.sh, in the repository's root. Prerequisites of the end-to-end suites, and their short form.
 
 # Every later version must stay compatible with these commits.
-releases=(6eb0f17 18084d3 8e47cbb4 6bcf2058)
+releases=(6eb0f17 18084d3 8e47cbb4 6bcf2058 c1c76e6f)
 
 # Sets short_options, which make the class Rotation choose the end-to-end classes. Its clock starts at FCI_CI_START.
 plan_rotation() {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("upgrade")
 class UpgradeIT {
     private static final Path RELEASES = Path.of(System.getProperty("fci.root"), "target/release");
-    private static final List<String> COMMITS = List.of("6eb0f17", "18084d3", "8e47cbb4", "6bcf2058");
+    private static final List<String> COMMITS = List.of("6eb0f17", "18084d3", "8e47cbb4", "6bcf2058", "c1c76e6f");
     private static final boolean FULL = Boolean.getBoolean("fci.full");
     private static final Path NEW = Path.of(System.getProperty("fci.root"));
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -64,7 +64,7 @@ class UpgradeIT {
         install("n3", NEW);
         eventually("new rules apply", SOON, this::raised, done -> done);
         assertThat(suspendLimit()).as("an upgrade neither enables nor disables suspension")
-                .isEqualTo(release.equals("6bcf2058") ? "30s" : "0s");
+                .isEqualTo(List.of("6bcf2058", "c1c76e6f").contains(release) ? "30s" : "0s");
         work("n2");
         assertThat(orders.diary().overlaps()).isEmpty();
         assertThat(containment(orders)).as("a group from before the upgrade")
@@ -165,7 +165,7 @@ class UpgradeIT {
     }
 
     private boolean raised() {
-        return lab.fci("history", "-o", "json").orFail().out().contains("rules of feature level 5");
+        return lab.fci("history", "-o", "json").orFail().out().contains("rules of feature level 6");
     }
 
     /// Releases before 0.3.0 lack this command.

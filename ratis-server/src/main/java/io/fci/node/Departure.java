@@ -180,13 +180,13 @@ public final class Departure implements AutoCloseable {
                         .isPresent();
     }
 
-    /// As long as some node does not know the newest rules, this one may be started with a release that knows no mark, and would take no
-    /// groups for ever. That it is down keeps groups away as well.
+    /// Until the mark is a typed field, this node may be rolled back to a release that does not know it, and would then
+    /// take no groups for ever. That it is down keeps groups away as well.
     private void takeMarkOff() {
         CompletableFuture<?> told = CompletableFuture.completedFuture(null);
         for (int looks = 0; looks < LAST_LOOKS && isMarked(); looks++) {
             var state = journal.state();
-            if (state.featureLevel() == Feature.NEWEST) {
+            if (Feature.TYPED_NODE_STATUS.isIn(state)) {
                 return;
             }
             if (told.isDone() && state.node(self).filter(Node::isUp).isEmpty()) {

@@ -28,7 +28,7 @@ class BinaryCompatibilityIT {
     private static final Path ROOT = Path.of(System.getProperty("fci.root"));
 
     @ParameterizedTest
-    @ValueSource(strings = {"6eb0f17", "18084d3", "8e47cbb4", "6bcf2058"})
+    @ValueSource(strings = {"6eb0f17", "18084d3", "8e47cbb4", "6bcf2058", "c1c76e6f"})
     void everyClassAndMemberOfAReleaseStillResolves(String release) throws IOException {
         try (var old = libraries(ROOT.resolve("target/release").resolve(release)); var now = libraries(ROOT)) {
             var api = Stream.of("io/fci/client/", "io/fci/v1/").flatMap(prefix -> old.classes(prefix).stream())

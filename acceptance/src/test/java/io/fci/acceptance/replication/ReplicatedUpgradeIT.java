@@ -13,29 +13,31 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// Replicated data that release 0.3.0 created survives a rolling upgrade. Of PostgreSQL and of Redis, one group serves
-/// writes meanwhile and one is offline. The command line is that of the release throughout.
+/// Replicated data that an earlier release created survives a rolling upgrade. Of PostgreSQL and of Redis, one group
+/// serves writes meanwhile and one is offline. The command line is that of the release throughout.
 @Tag("upgrade")
 class ReplicatedUpgradeIT {
     private static final Path ROOT = Path.of(System.getProperty("fci.root"));
-    private static final int RELEASED_LEVEL = 4;
     private static final List<String> RUNNING = List.of("db", "cache");
     private static final List<String> STOPPED = List.of("stopped-db", "stopped-cache");
     private static final Map<String, String> PORTS = Map.of("cache", "6379", "stopped-cache", "6380", "stopped-db",
             "5433");
 
     @AutoClose
-    private final PostgresLab db = new PostgresLab(
-            Plan.PATIENT.withPrograms(ROOT.resolve("target/release/6bcf2058/dist")));
-    private final Lab lab = db.lab;
+    private PostgresLab db;
+    private Lab lab;
     private final Map<String, Integer> counters = new HashMap<>();
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"6bcf2058, 4", "c1c76e6f, 5"})
     @Timeout(1_200)
-    void runningAndStoppedGroupsKeepTheirDataAndTheirCopies() {
+    void runningAndStoppedGroupsKeepTheirDataAndTheirCopies(String release, int releasedLevel) {
+        db = new PostgresLab(Plan.PATIENT.withPrograms(ROOT.resolve("target/release/" + release + "/dist")));
+        lab = db.lab;
         db.explaining(() -> {
             createGroups();
             var dataIds = dataIds();
@@ -50,9 +52,9 @@ class ReplicatedUpgradeIT {
             upgrade("n1");
             eventually("both releases have the same history", GroupCopies.LIMIT,
                     () -> List.of(history("n1"), history("n3")), both -> both.getFirst().equals(both.getLast()));
-            assertThat(level()).isEqualTo(RELEASED_LEVEL);
+            assertThat(level()).isEqualTo(releasedLevel);
             upgrade("n3");
-            eventually("the feature level rises", GroupCopies.LIMIT, this::level, level -> level > RELEASED_LEVEL);
+            eventually("the feature level rises", GroupCopies.LIMIT, this::level, level -> level > releasedLevel);
 
             STOPPED.forEach(group -> lab.look("online " + group).orFail());
             writeToAllCopies(STOPPED);

@@ -208,7 +208,7 @@ public enum Feature {
     public static final int FIRST = 1;
 
     /// The highest that this program knows. What is added belongs to it until a release has it; then the next one begins.
-    public static final int NEWEST = 5;
+    public static final int NEWEST = 6;
 
     private final int level;
 
