@@ -61,13 +61,12 @@
             <phase>process-classes</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <!-- This plugin does not see the selected toolchain, so the programs' own launcher finds the JDK. -->
-              <executable>sh</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
-                <argument>-ec</argument>
-                <argument>java=$(FCI_WHICH_JAVA=1 sh "$0"); "$java" -cp "$1" io.fci.http.DashboardBuild "$1/dashboard"</argument>
-                <argument>${project.basedir}/../packaging/bin/java-program</argument>
+                <argument>-cp</argument>
                 <argument>${project.build.outputDirectory}</argument>
+                <argument>io.fci.http.DashboardBuild</argument>
+                <argument>${project.build.outputDirectory}/dashboard</argument>
               </arguments>
             </configuration>
           </execution>

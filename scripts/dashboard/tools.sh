@@ -9,7 +9,7 @@ modules=scripts/dashboard/node_modules
 
 # Installs the versions in package-lock.json, unless they are installed.
 need_dashboard_tools() {
-  need node:nodejs npm:npm
+  need_node
   cmp -s scripts/dashboard/package-lock.json "$modules/.installed" && return
   npm ci --prefix scripts/dashboard --ignore-scripts --no-audit --no-fund --loglevel=error > /dev/null
   cp scripts/dashboard/package-lock.json "$modules/.installed"

@@ -7,6 +7,6 @@
   <description>What scripts/lib/faults runs. Apart from the modules, because it needs other versions of their libraries.</description>
 
   <dependencies>
-    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>2.53.0</version></dependency>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>2.54.0</version></dependency>
   </dependencies>
 </project>

@@ -95,17 +95,28 @@ install_jdk() {
   return 1
 }
 
-# What the build needs. Maven itself may run on an older Java than the one it compiles for.
+# need_version NAME MINIMUM URL COMMAND...: for tools of which distributions package older versions, so none is installed.
+need_version() {
+  local name=$1 minimum=$2 url=$3 found=none
+  shift 3
+  [[ ! $("$@" 2> /dev/null) =~ [0-9]+(\.[0-9]+)+ ]] || found=${BASH_REMATCH[0]}
+  [ "$found" != none ] && printf '%s\n' "$minimum" "$found" | sort -CV && return
+  echo "${0##*/}: FCI needs $name $minimum or newer on the PATH (found: $found); get it from $url" >&2
+  return 1
+}
+
+need_node() { need_version Node.js 26 https://nodejs.org/en/download node --version; }
+
 need_build() {
   jdk25 > /dev/null || install_jdk || return 1
-  need mvn:maven python3:python3 || return 1
-  # On an older JDK, Maven starts a new compiler process for every module, and each has to warm up again.
   JAVA_HOME=$(jdk25)
+  JAVA_HOME=$JAVA_HOME need_version Maven 3.10 https://maven.apache.org/download.cgi mvn -B -v || return 1
+  need python3:python3 || return 1
   MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms1g ${MAVEN_OPTS:-}"
   # The scripts select their own tests; see the profile in pom.xml.
   export JAVA_HOME MAVEN_OPTS FCI_SCRIPTS=true
 }
 
 need_linters() {
-  need shellcheck:shellcheck flake8:flake8 mypy:mypy node:nodejs npm:npm
+  need_node && need shellcheck:shellcheck flake8:flake8 mypy:mypy
 }

@@ -16,8 +16,6 @@ test("a repetition that is turned away leaves the outcome unknown", () => {
 });
 
 test("a refused scenario is never good", () => {
-  // Node.js 20 lacks Map.groupBy, and this test has only one target.
-  Map.groupBy ??= (items, key) => new Map([...items].map((item, index) => [key(item, index), [item]]));
   const moved = { group: "groups/orders", to: "nodes/n2", runs: true, reason: "" };
   assert.deepEqual(planVerdict([]), { tone: "good", text: "No group would move." });
   assert.deepEqual(planVerdict([], ["node n9 does not exist"]), { tone: "warn", text: "The scenario could not be simulated in full." });

@@ -16,11 +16,11 @@ class JdkInstallTest {
             . ../scripts/lib/packages.sh
             jvm_directory=$MACHINE/jvm JAVA_HOME=
             mkdir "$MACHINE/bin"
-            cp $(type -P sed tail uname mkdir chmod) "$MACHINE/bin"
+            cp $(type -P sed sort tail uname mkdir chmod) "$MACHINE/bin"
             PATH=$MACHINE/bin
             stand_in() { printf '#!/bin/sh\\n%s\\n' "$2" > "$PATH/$1" && chmod +x "$PATH/$1"; }
             stand_in id "echo $USER_ID"
-            stand_in mvn :
+            stand_in mvn "echo Apache Maven 3.10.0"
             stand_in python3 :
             stand_in apt-cache '[ "$2" = "$OFFERED" ] && [ -e "$MACHINE/updated" ] && echo "  Candidate: 25.0.1"'
             [ "$USER_ID" = 0 ] || : > "$MACHINE/updated"

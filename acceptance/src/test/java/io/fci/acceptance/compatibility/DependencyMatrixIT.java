@@ -38,8 +38,8 @@ class DependencyMatrixIT {
     private static final String WEBFLUX = "org.springframework.boot:spring-boot-starter-webflux";
 
     private static final List<Project> ROWS = List.of(
-            named("nothing-else").selecting("grpc-netty-shaded-1.83.1", "protobuf-java-4.36.2"),
-            named("grpc-protobuf-first").declaringFirst("io.grpc:grpc-protobuf:1.83.1")
+            named("nothing-else").selecting("grpc-netty-shaded-1.86.0", "protobuf-java-4.37.1"),
+            named("grpc-protobuf-first").declaringFirst("io.grpc:grpc-protobuf:1.86.0")
                     .selecting("protobuf-java-3.25."),
             named("protobuf-3.25.8").importing(PROTOBUF_BOM + "3.25.8").selecting("protobuf-java-3.25.8"),
             named("protobuf-4.27").importing(PROTOBUF_BOM + "4.27.4").selecting("protobuf-java-4.27.4"),
@@ -53,10 +53,8 @@ class DependencyMatrixIT {
             named("grpc-1.68").importing(GRPC_BOM + "1.68.1").selecting("grpc-core-1.68.1"),
             named("grpc-1.75").importing(GRPC_BOM + "1.75.0").selecting("grpc-core-1.75.0"),
             named("grpc-1.85").importing(GRPC_BOM + "1.85.1").selecting("grpc-core-1.85.1"),
-            named("newer-stub-first").declaringFirst("io.grpc:grpc-stub:1.85.1").selecting("grpc-api-1.85.1",
-                    "grpc-core-1.83.1"),
             named("older-stub-with-fci-bom").importing("io.fci:fci-bom").declaringFirst("io.grpc:grpc-stub:1.68.1")
-                    .selecting("grpc-stub-1.68.1", "grpc-api-1.83.1"),
+                    .selecting("grpc-stub-1.68.1", "grpc-api-1.86.0"),
             named("netty-4.1").importing(GRPC_BOM + "1.68.1").declaringFirst("io.grpc:grpc-netty")
                     .selecting("netty-transport-4.1."),
             named("netty-4.2").importing("io.fci:fci-bom", NETTY_BOM + "4.2.21.Final")
@@ -65,15 +63,15 @@ class DependencyMatrixIT {
             named("boot-3.5.6").importing(BOOT_BOM + "3.5.6").selecting("grpc-netty-shaded-"),
             named("boot-3.5-webflux").importing(BOOT_BOM + "3.5.16").declaringFirst(WEBFLUX).running(Program.SPRING)
                     .selecting("netty-transport-4.1."),
-            named("boot-4-webflux").importing(BOOT_BOM + "4.2.0").declaringFirst(WEBFLUX).running(Program.SPRING)
+            named("boot-4-webflux").importing(BOOT_BOM + "4.2.1").declaringFirst(WEBFLUX).running(Program.SPRING)
                     .selecting("netty-transport-4.2."),
             named("module-path").running(Program.MODULAR).selecting("grpc-netty-shaded-"),
-            named("own-messages").running(Program.OWN_MESSAGES).selecting("protobuf-java-4.36.2"),
+            named("own-messages").running(Program.OWN_MESSAGES).selecting("protobuf-java-4.37.1"),
             kit("kit-boot-3.5", "3.5.16").selecting("junit-jupiter-api-5."),
-            kit("kit-boot-4", "4.2.0").selecting("junit-jupiter-api-6."));
+            kit("kit-boot-4", "4.2.1").selecting("junit-jupiter-api-6."));
     /// These rows resemble others, and run only in the full form.
-    private static final Set<String> FULL_ONLY = Set.of("protobuf-3.25.8", "grpc-1.75", "newer-stub-first",
-            "older-stub-with-fci-bom", "boot-3.5.6", "own-messages", "kit-boot-4");
+    private static final Set<String> FULL_ONLY = Set.of("protobuf-3.25.8", "grpc-1.75", "older-stub-with-fci-bom",
+            "boot-3.5.6", "own-messages");
     /// Maven gives this project the older grpc-api and the newer grpc-core, which no POM of ours can prevent.
     private static final Project MIXED = named("older-stub-first").declaringFirst("io.grpc:grpc-stub:1.68.1");
     /// Runs a cluster of three nodes, in which the other projects move a service.

@@ -32,9 +32,9 @@ record Project(String name, Program program, List<String> boms, List<String> dep
     private static final String PLAIN_NETTY = "io.grpc:grpc-netty";
     private static final String PROTOC = """
             <plugin>
-              <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version>
+              <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.14</version>
               <configuration>
-                <protocVersion>4.36.2</protocVersion>
+                <protoc>4.37.1</protoc>
                 <sourceDirectories><directory>src</directory></sourceDirectories>
               </configuration>
               <executions><execution><goals><goal>generate</goal></goals></execution></executions>

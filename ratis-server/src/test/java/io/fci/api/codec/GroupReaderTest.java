@@ -228,7 +228,7 @@ class GroupReaderTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ''  | 6to4   | ''                 | ''          | has no source; name an ip_address resource
-            I P | 6to4   | ''                 | ''          | 'I P' is not the name of a resource
+            I P | 6to4   | ''                 | ''          | '''I P'' is not the name of a resource'
             ip  | ''     | ''                 | ''          | use one of isatap, 6to4
             ip  | 6to5   | ''                 | ''          | tunnel protocol '6to5' is not known
             ip  | isatap | 2001:db8::/48      | ''          | is not an IPv6 network 64 bits long
