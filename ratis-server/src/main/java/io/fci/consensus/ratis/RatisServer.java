@@ -31,6 +31,7 @@ import io.fci.consensus.ratis.workaround.SnapshotDirectory;
 import io.fci.consensus.ratis.workaround.StagingCheck;
 import io.fci.consensus.ratis.workaround.StartingVoter;
 import io.fci.consensus.ratis.workaround.TermAndVote;
+import io.fci.consensus.ratis.workaround.VoterFile;
 import io.fci.core.state.NodeName;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -231,6 +232,7 @@ final class RatisServer {
             SnapshotDirectory.putBack(marker.current().getParent());
             SnapshotDirectory.repairChecksums(marker.current().getParent());
             new TermAndVote(marker.current()).mend(raftId);
+            new VoterFile(marker.log()).forgetFirstVoters();
             var peers = config.nodes().keySet().stream().map(NodeName::value)
                     .collect(Collectors.toCollection(TreeSet::new));
             if (new TermAndVote(marker.current()).exists()) {

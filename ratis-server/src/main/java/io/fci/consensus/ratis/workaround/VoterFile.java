@@ -14,8 +14,8 @@ import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/// The file `raft-meta.conf`, which holds the voters once a snapshot has replaced their log entry. Ratis only logs a
-/// failure to read it, and then runs without voters.
+/// The file `raft-meta.conf`, which holds the voters once a snapshot has replaced their log entry. Ratis cannot start if it
+/// is unreadable, and runs without voters if it is empty.
 public final class VoterFile {
     private final Path file;
 
@@ -50,6 +50,12 @@ public final class VoterFile {
         voters.forEach((id, address) -> entry.getConfigurationEntryBuilder().addPeers(RaftPeerProto.newBuilder()
                 .setId(ByteString.copyFromUtf8(id)).setAddress(address).setStartupRole(RaftPeerRole.FOLLOWER)));
         DurableFiles.write(file, entry.build().toByteArray());
+    }
+
+    /// Until it has applied a list of voters, Ratis stores the first ones, and refuses to start with others. FCI takes
+    /// them from the configuration file, in which an operator may have corrected a name.
+    public void forgetFirstVoters() throws IOException {
+        Files.deleteIfExists(file.resolveSibling("raft-meta.bootstrap"));
     }
 
     public void delete() throws IOException {

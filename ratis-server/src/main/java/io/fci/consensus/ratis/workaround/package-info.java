@@ -20,8 +20,10 @@
 /// - Refuses a candidate that its own configuration does not list. Workaround: `UnlistedCandidates`. Test:
 ///   `MissedVoterChangeTest`. Relies on: `VoteContext`; private `changeToFollower` of `RaftServerImpl`; the vote in
 ///   `ServerState`.
-/// - Runs without voters if it cannot read `raft-meta.conf`. Workaround: `VoterFile`. Test: `DamagedFilesTest`. Relies
-///   on: `RaftStorageImpl`.
+/// - Does not repair a damaged `raft-meta.conf`. Workaround: `VoterFile`. Test: `DamagedFilesTest`. Relies on:
+///   `RaftStorageImpl`.
+/// - Refuses other first voters than those of an earlier start. Workaround: `VoterFile`. Test: `FirstVotersTest`.
+///   Relies on: the name `raft-meta.bootstrap`.
 /// - Leaves an empty vote file when the disk is full. Workaround: `TermAndVote`. Test: `FailureTest`. Relies on:
 ///   `RaftStorageMetadataFileImpl`.
 /// - Votes with an empty data directory. Workaround: `NoVotes`. Test: `FirstStartTest`. Relies on: gRPC method names.
