@@ -61,6 +61,11 @@ final class CopyScript {
                 yield new Command.SetMember(group.name(), node, version(group, line), group.replication().copy(node)
                         .report().map(CopyReport::run).filter(_ -> word.equals("caught-up")));
             }
+            case "record-commit" -> {
+                var group = group(state, line);
+                yield new Command.RecordCommit(group.name(), group.owner().orElseThrow().node(),
+                        group.replication().version(), Long.parseLong(line.word()));
+            }
             case "prepared" -> CopyProgress.prepared(group(state, line));
             case "accept-data-loss" ->
                 new Command.AcceptDataLoss(new GroupName(line.word()), node(line), OptionalLong.empty());

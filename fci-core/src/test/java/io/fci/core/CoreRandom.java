@@ -643,7 +643,7 @@ public final class CoreRandom {
                 new Replication.Term(natural(), text(), maybe(this::position), maybe(this::nodeName),
                         maybe(this::finalPosition)),
                 new Replication.Secret(text()), maybe(this::adoption), maybeNatural(),
-                maybe(() -> of(Replication.Restart.values())));
+                maybe(() -> of(Replication.Restart.values())), maybe(this::position));
     }
 
     private AdoptionTerms adoption() {
@@ -679,7 +679,7 @@ public final class CoreRandom {
     }
 
     private Command copyCommand() {
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(9)) {
             case 0 -> new Command.SetCopies(groupName(), nodeName(), natural(), position(),
                     named(this::text, _ -> nodeName()), flag());
             case 1 -> new Command.ConfirmCopy(groupName(), nodeName(), natural());
@@ -687,6 +687,7 @@ public final class CoreRandom {
             case 3 -> new Command.AcceptDataLoss(groupName(), nodeName(), maybeNatural());
             case 4 -> new Command.RebuildCopy(groupName(), nodeName());
             case 5 -> new Command.SetMember(groupName(), nodeName(), natural(), maybe(this::text));
+            case 6 -> new Command.RecordCommit(groupName(), nodeName(), natural(), natural());
             default -> new Command.ReportCopy(groupName(), nodeName(), copyReport(), new Replication.Secret(text()),
                     maybeNatural());
         };

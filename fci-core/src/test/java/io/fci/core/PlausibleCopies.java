@@ -103,7 +103,7 @@ record PlausibleCopies(Random random, State state) {
             return CopyProgress.prepared(group);
         }
         long version = group.replication().version() - (random.nextInt(6) == 0 ? 1 : 0);
-        return switch (random.nextInt(10)) {
+        return switch (random.nextInt(11)) {
             case 0, 1, 2 -> new Command.NodeLost(owner.node(), owner.incarnation(), new Evidence.Dead("it crashed"));
             case 3 -> Feature.ROLLING_RESTARTS.isIn(state) && random.nextBoolean()
                     ? new Command.ActOnResource(DATABASE, group.spec().role().orElseThrow().name(),
@@ -115,6 +115,7 @@ record PlausibleCopies(Random random, State state) {
                     : new Command.ConfirmCopy(DATABASE, node, version);
             case 6, 7 -> CopyProgress.set(group, version, random.nextBoolean(),
                     group.replication().members().keySet().stream().filter(each -> !each.equals(node)).toList());
+            case 8 -> new Command.RecordCommit(DATABASE, owner.node(), version, 1 + random.nextInt(2));
             default -> new Command.MoveGroup(DATABASE, Optional.empty(), Optional.empty(), OptionalLong.empty(), false);
         };
     }

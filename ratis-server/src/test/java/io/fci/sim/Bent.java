@@ -80,6 +80,9 @@ record Bent(Set<Rule> broken) {
                     if (broken.contains(Rule.C3_A_SUCCESSOR_HAS_THE_FINAL_POSITION)) {
                         next = next.withTerm(next.term().withEnd(Optional.empty()));
                     }
+                    if (broken.contains(Rule.R10_A_REVERTED_COPY_IS_NOT_PROMOTED)) {
+                        next = next.withAcknowledged(Optional.empty());
+                    }
                     return after.withGroups(after.groups().with(group.withReplication(next)));
                 }).orElse(after);
     }

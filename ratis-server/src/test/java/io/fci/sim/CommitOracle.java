@@ -64,7 +64,7 @@ final class CommitOracle extends CopyOracle {
     @Override
     void checkInSyncCopies() {
         for (var disk : database.disks()) {
-            if (!disk.end().contains(promised)) {
+            if (!disk.end().contains(promised) && !disk.isReverted()) {
                 if (disk.isInSync(database.group().replication())) {
                     throw new Violation(disk + " counts as in sync, and lacks " + promised);
                 }

@@ -24,6 +24,10 @@ final class CopyDisk {
     private Commit end = Commit.NONE;
     private Commit snapshot = Commit.NONE;
     private Commit newest = Commit.NONE;
+    /// What it had before it was reverted, until it has caught up with that or is rebuilt.
+    private Optional<Commit> revertedFrom = Optional.empty();
+
+    record Image(String dataId, Commit end) {}
 
     CopyDisk(Host host, CopyOracle oracle, Persistence persistence) {
         this.host = host;
@@ -56,6 +60,7 @@ final class CopyDisk {
 
     void append(Commit next) {
         end = next;
+        revertedFrom = revertedFrom.filter(former -> next.offset() < former.offset());
         newest = next.isAfter(newest) ? next : newest;
     }
 
@@ -70,9 +75,27 @@ final class CopyDisk {
     void replace(String nextId, Commit next) {
         erased.add(end);
         dataId = nextId;
+        revertedFrom = Optional.empty();
         append(next);
         save();
         oracle.checkInSyncCopies();
+    }
+
+    Image image() {
+        return new Image(dataId, end);
+    }
+
+    /// A fault: the disk is restored from a snapshot, so it has its earlier data under its earlier ID.
+    void revert(Image image) {
+        erased.add(end);
+        revertedFrom = Optional.of(revertedFrom.orElse(end)).filter(_ -> image.dataId().equals(dataId));
+        dataId = image.dataId();
+        end = image.end();
+    }
+
+    /// Whether the log may list it as in sync, although it lacks commits.
+    boolean isReverted() {
+        return revertedFrom.isPresent();
     }
 
     /// Whether it has the commit, or had it. An acknowledgement may arrive after the loss of its disk.

@@ -173,7 +173,8 @@ final class CopyNemesis {
     private boolean isExpendable(CopyDisk disk) {
         var replication = database.group().replication();
         var others = replication.inSync().stream().map(database::disk).filter(other -> other != disk).toList();
-        return !others.isEmpty() && others.stream().allMatch(other -> other.isInSync(replication))
+        return !others.isEmpty()
+                && others.stream().allMatch(other -> other.isInSync(replication) && !other.isReverted())
                 && (database.minCopies > 1 || !primary().equals(Optional.of(disk)))
                 && database.servers().stream().filter(ServerTwin::isPrimary)
                         .allMatch(server -> primary().equals(Optional.of(server.disk)));

@@ -194,7 +194,8 @@ sealed class DriverTwin implements CopyDriver permits AsyncDriverTwin {
                     || !world.keeps(Rule.R7_ONLINE_FOLLOWS_THE_FIRST_COMMIT);
             seen.commitsWait = server.visible() != disk.end();
             seen.primary = Optional.of(new CopyStatus.Primary(order.epoch(), server.fork().position, version,
-                    acknowledged, false, prepared, server.followers()));
+                    acknowledged, false, prepared, server.followers(), false,
+                    server.visible() == server.fork() ? 0 : server.visible().offset()));
         });
     }
 }

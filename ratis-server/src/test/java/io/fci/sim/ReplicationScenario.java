@@ -2,6 +2,7 @@ package io.fci.sim;
 
 import io.fci.core.command.Command;
 import io.fci.core.explain.Explain;
+import io.fci.core.state.Feature;
 import io.fci.core.state.NodeName;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -94,6 +95,9 @@ final class ReplicationScenario {
             fault.run();
             pass(STEADY);
             await("a single fault", FAILOVER, 0, () -> database.oracle.unrest(Optional.empty()));
+        }
+        if (Feature.ACKNOWLEDGED_POSITIONS.isIn(world.log.newest())) {
+            new SnapshotIncidents(this, database, operator, nemesis).play();
         }
     }
 

@@ -188,6 +188,8 @@ public enum Rule {
     R8_A_NEW_ID_REPLACES_THE_OLD_ONE,
     /// A copy is rewound or cloned only from the primary that it follows.
     R9_ONLY_THE_PRIMARY_IS_A_SOURCE,
+    /// The log records an acknowledged commit, and no copy below it is promoted.
+    R10_A_REVERTED_COPY_IS_NOT_PROMOTED,
     /// A restarted copy offers what it has loaded, not what it once had.
     C1_A_POSITION_DESCRIBES_THE_LOADED_DATA,
     /// A member that restarts without a durable log is no longer intact.
@@ -258,7 +260,7 @@ public enum Rule {
                     C7_AN_OVERRIDE_ENDS_THE_WAIT ->
                 database.persistence == Persistence.AT_STOP;
             default ->
-                database.asynchronous != isBetween(R1_COMMITS_WAIT_FOR_ALL_MEMBERS, R9_ONLY_THE_PRIMARY_IS_A_SOURCE);
+                database.asynchronous != isBetween(R1_COMMITS_WAIT_FOR_ALL_MEMBERS, R10_A_REVERTED_COPY_IS_NOT_PROMOTED);
         };
     }
 

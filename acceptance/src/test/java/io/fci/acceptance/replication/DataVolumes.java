@@ -69,6 +69,23 @@ final class DataVolumes {
         }
     }
 
+    /// Copies the disks of a running node, as a hypervisor's snapshot would.
+    void snapshot(String node) {
+        lab.onNode(node, "sh", "-ec", """
+                trap 'for point in %s; do fsfreeze --unfreeze $point; done' EXIT
+                for point in %<s; do fsfreeze --freeze $point; done
+                for image in %s; do cp --sparse=always "$0/$image" "$0/$image.snapshot"; done
+                """.formatted(String.join(" ", disks.values()), String.join(" ", disks.keySet())),
+                Lab.directory().resolve("postgres").resolve(node).toString()).orFail();
+    }
+
+    /// Returns the disks of a node that is off to its [#snapshot].
+    void restore(String node) {
+        var own = Lab.directory().resolve("postgres").resolve(node);
+        disks.keySet().forEach(image -> Shell.run(Map.of(), GroupCopies.LIMIT,
+                List.of("mv", own.resolve(image + ".snapshot").toString(), own.resolve(image).toString())).orFail());
+    }
+
     /// Gives a node that is off new disks, which have only this directory.
     void wipe(String node, Path directory) {
         var own = Lab.directory().resolve("postgres").resolve(node);

@@ -24,6 +24,8 @@ class RandomDatabaseFaultsIT {
     private static final int FAULTS = Integer.getInteger("fci.faults", 10);
     private static final int BACKUP_FAULTS = Integer.getInteger("fci.faults", Boolean.getBoolean("fci.full") ? 20 : 4);
     private static final long SEED = Long.getLong("fci.seed", new Random().nextLong());
+    /// Several times the interval at which the log records a commit.
+    private static final Duration SNAPSHOT_AGE = Duration.ofSeconds(10);
 
     private final Random random = new Random(SEED);
 
@@ -52,9 +54,14 @@ class RandomDatabaseFaultsIT {
                     var node = random.nextInt(3) > 0
                             ? copies.owner()
                             : copies.standbys().get(random.nextInt(copies.standbys().size()));
-                    System.out.println(
-                            "fault " + done + ": " + fault + " of " + node + "; the primary is " + copies.owner());
-                    inject(db, fault, node, copies);
+                    boolean restores = done == 1 || random.nextInt(Fault.values().length + 1) == 0;
+                    System.out.println("fault " + done + ": " + (restores ? "restore of all hosts but" : fault + " of")
+                            + " " + node + "; the primary is " + copies.owner());
+                    if (restores) {
+                        restoreAllBut(db, node, copies);
+                    } else {
+                        inject(db, fault, node, copies);
+                    }
                     db.awaitComplete();
                     db.assertNoRowIsLost();
                 }
@@ -124,6 +131,23 @@ class RandomDatabaseFaultsIT {
                 System.out.print(db.check("127.0.0.1").orFail().out());
             });
         }
+    }
+
+    /// All hosts lose power. The restored ones boot first, and have a quorum.
+    private static void restoreAllBut(PostgresLab db, String intact, GroupCopies copies) {
+        var hosts = List.copyOf(copies.states().keySet());
+        var restored = hosts.stream().filter(node -> !node.equals(intact)).toList();
+        restored.forEach(db.volumes::snapshot);
+        for (long end = System.nanoTime() + SNAPSHOT_AGE.toNanos(); System.nanoTime() < end;) {
+            db.awaitCommit();
+        }
+        db.awaitComplete();
+        db.volumes.cutPower(hosts);
+        restored.forEach(db.volumes::restore);
+        db.volumes.start(restored);
+        db.await("it waits for " + intact, now -> now.state().equals("BLOCKED") && restored.stream()
+                .allMatch(node -> now.is(node, "CATCHING_UP")));
+        db.lab.start(intact);
     }
 
     private void injectAny(PostgresLab db, int number, String node, GroupCopies copies) {

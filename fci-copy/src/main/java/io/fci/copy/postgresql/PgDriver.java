@@ -1,5 +1,6 @@
 package io.fci.copy.postgresql;
 
+import io.fci.copy.driver.AcknowledgedFile;
 import io.fci.copy.driver.CopyDriver;
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
@@ -39,6 +40,8 @@ public final class PgDriver implements CopyDriver {
     private Optional<DeclaredSlots> slots = Optional.empty();
     private PostgresGoal lastGoal = PostgresGoal.NONE;
     private Optional<PgArchive> archive = Optional.empty();
+    private Optional<AcknowledgedFile> acknowledged = Optional.empty();
+    private Optional<PgDivergenceCheck> divergence = Optional.empty();
     private Optional<PgShutdown> shutdown = Optional.empty();
 
     /// @param wake causes the next step at once
@@ -55,7 +58,8 @@ public final class PgDriver implements CopyDriver {
     }
 
     @Override
-    public long step(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
+    public long step(CopyGoal ordered, long now) throws IOException, InterruptedException, CopyFailure {
+        var goal = divergence.isPresent() ? divergence.get().restrict(ordered, now) : ordered;
         seen.faults.clear();
         seen.remarks = "";
         if (!lastGoal.equals(goal.postgres())) {
@@ -107,6 +111,7 @@ public final class PgDriver implements CopyDriver {
             health().describe(seen);
             slots.orElseThrow().exchange(lastGoal.settings(), primary, seen);
         }
+        divergence.ifPresent(PgDivergenceCheck::describe);
         server.ifPresent(running -> settings.describe(seen, running.config));
         if (archive.isPresent()) {
             archive().describe(seen);
@@ -150,6 +155,10 @@ public final class PgDriver implements CopyDriver {
 
     PgArchive archive() {
         return archive.orElseThrow();
+    }
+
+    AcknowledgedFile acknowledged() {
+        return acknowledged.orElseThrow();
     }
 
     PgHealth health() {
@@ -236,9 +245,11 @@ public final class PgDriver implements CopyDriver {
                 Files.writeString(file, line);
             }
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+            acknowledged = Optional.of(new AcknowledgedFile(layout.home()));
         } catch (IOException e) {
             throw new CopyFailure("cannot write to " + layout.home() + ": " + e);
         }
+        divergence = Optional.of(new PgDivergenceCheck(this, acknowledged()));
         seen.volumes = List.of(layout.home());
         role = Optional.of(new PgRole(goal.secret()));
         data = Optional.of(new PgData(layout, CopyObservation.ownerOf(goal) + " " + node));

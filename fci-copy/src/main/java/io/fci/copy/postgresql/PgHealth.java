@@ -12,6 +12,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /// Checks a server every two seconds with a new connection, and does its housekeeping there: a hung postmaster still
@@ -34,6 +35,7 @@ final class PgHealth {
     private volatile Findings findings = new Findings();
     private volatile String configuration = "";
     private volatile PostgresGoal goal;
+    private final AtomicLong commits = new AtomicLong();
     private int archiveFailures;
     private int checks;
     private Optional<String> certificate = Optional.empty();
@@ -114,11 +116,19 @@ final class PgHealth {
         findings = found;
     }
 
-    private static void commit(PgSession session, Findings found) throws IOException {
+    /// How many commits it has made, including one that is under way.
+    long commits() {
+        return commits.get();
+    }
+
+    private void commit(PgSession session, Findings found) throws IOException {
+        commits.incrementAndGet();
         try {
             session.query(COMMIT);
-        } catch (PgSession.Rejected e) {
-            if (!e.code.equals(OUT_OF_TRANSACTION_IDS)) {
+        } catch (IOException e) {
+            // Counting one too many would hide a client's commit.
+            commits.decrementAndGet();
+            if (!(e instanceof PgSession.Rejected rejected && rejected.code.equals(OUT_OF_TRANSACTION_IDS))) {
                 throw e;
             }
             found.faults.add(CopyFacts.Fault.REFUSES_WRITES);

@@ -30,7 +30,8 @@ final class PgPrimary implements PgStage {
     private static final long CHANGING_MILLIS = 1_000;
     private static final String STATUS = "select " + PgServer.MANAGED_COLUMNS + ", pg_current_wal_flush_lsn() - '0/0', "
             + COMMITS_WAIT
-            + ", (select min(backend_xid::text) from pg_stat_get_activity(null) where wait_event = 'SyncRep')"
+            + ", (select min(backend_xid::text) from pg_stat_get_activity(null) where wait_event = 'SyncRep'), "
+            + PgCommitTracker.COLUMNS
             + "; select application_name, flush_lsn - '0/0', coalesce(replay_lsn - '0/0', 0) from pg_stat_replication"
             + " where usename = '" + PgPrimaryAccess.ROLE
             + "' and state in ('catchup', 'streaming') and flush_lsn is not null";
@@ -43,11 +44,13 @@ final class PgPrimary implements PgStage {
     private Optional<BackgroundJob<Boolean>> checkpoint = Optional.empty();
     private Optional<BackgroundJob<Boolean>> firstCheckpoint = Optional.empty();
     private final PgReplayWaits replayWaits = new PgReplayWaits();
+    private final PgCommitTracker commits;
     private long changedAt;
     private OptionalLong asynchronousTerm;
 
-    PgPrimary(PgDriver driver, CopyGoal.Lead first, CopyPosition fork) {
+    PgPrimary(PgDriver driver, CopyGoal.Lead first, CopyPosition fork, WalPages pages) {
         this.driver = driver;
+        this.commits = new PgCommitTracker(pages);
         this.epoch = first.epoch();
         this.firstVersion = first.set().version();
         this.fork = fork;
@@ -111,10 +114,16 @@ final class PgPrimary implements PgStage {
         driver.seen.position = new CopyPosition(lead.term(), Long.parseLong(rows.getFirst().get(3)));
         driver.seen.commitsWait = rows.getFirst().get(4).equals("t");
         driver.seen.note = "";
-        replayWaits.observe(rows.getFirst().get(5), driver.seen.position.offset(),
-                lead.set().dataIds().stream().map(id -> followers.getOrDefault(id, new CopyStatus.Follower(0, 0)))
-                        .toList(),
-                now);
+        var members = lead.set().dataIds().stream()
+                .map(id -> followers.getOrDefault(id, new CopyStatus.Follower(0, 0))).toList();
+        replayWaits.observe(rows.getFirst().get(5), driver.seen.position.offset(), members, now);
+        commits.observe(Long.parseLong(rows.getFirst().get(6)), Long.parseLong(rows.getFirst().get(7)),
+                driver.health().commits(),
+                members.stream().mapToLong(CopyStatus.Follower::flushed).reduce(driver.seen.position.offset(),
+                        Math::min));
+        if (!lead.set().asynchronous()) {
+            driver.acknowledged().advance(lead.dataId(), new CopyPosition(lead.term(), commits.lastCommit()));
+        }
         publish(lead, followers);
     }
 
@@ -128,7 +137,8 @@ final class PgPrimary implements PgStage {
         driver.seen.primary = Optional
                 .of(new CopyStatus.Primary(epoch, fork, set.version(), set.isAcknowledged(), set.isTampered(),
                         checkpoint.filter(BackgroundJob::isDone).isPresent(), followers,
-                        driver.server().config.fixed.waitsForReplay() || replayWaits.areRecent()));
+                        driver.server().config.fixed.waitsForReplay() || replayWaits.areRecent(),
+                        commits.lastCommit()));
     }
 
     private BackgroundJob<Boolean> inBackground(String... statements) {

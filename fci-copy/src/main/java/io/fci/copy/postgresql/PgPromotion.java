@@ -72,7 +72,9 @@ final class PgPromotion implements PgStage {
         server.markAsStandby();
         driver.role().ensure(session);
         DeclaredSlots.dropUnprotected(driver.layout, session, goal.postgres());
-        return driver.enter(new PgPrimary(driver, lead, fork.get()));
+        var sizes = session.row("select wal_block_size, bytes_per_wal_segment from pg_control_init()");
+        return driver.enter(new PgPrimary(driver, lead, fork.get(),
+                new WalPages(Long.parseLong(sizes.getFirst()), Long.parseLong(sizes.getLast()))));
     }
 
     private void request(long now) throws IOException, InterruptedException {

@@ -48,6 +48,8 @@ final class PgStandby implements PgStage {
     /// How often the receiver has changed since the primary has been ahead.
     private int receiverChanges;
     private long pauseCheckedAt = Long.MIN_VALUE / 2;
+    /// Until then its position understates what it has, because the replay can pause during the start.
+    private boolean hasReadOwnWal;
     private String problem = "";
     /// The problem is only that the primary answers no question.
     private boolean unanswered;
@@ -97,7 +99,10 @@ final class PgStandby implements PgStage {
         seen.catchingUp = wanted.isPresent() && (upstream.isEmpty() || row.receiver().isEmpty() || lags);
         // A paused replay neither changes its upstream nor releases the commits that wait for it.
         boolean blocks = goal.needed() && (!upstream.equals(wanted) || wanted.isEmpty() || row.receiver().isEmpty()
-                || driver.server().config.fixed.waitsForReplay());
+                || driver.server().config.fixed.waitsForReplay()) || (wanted.isEmpty() && !hasReadOwnWal);
+        if (upstream.isPresent() && row.streams() && row.end() >= goal.acknowledged().offset()) {
+            driver.acknowledged().advance(seen.dataId, goal.acknowledged());
+        }
         if (row.paused() && (blocks || now - pauseCheckedAt >= DIAGNOSIS_MILLIS)) {
             pauseCheckedAt = now;
             if (driver.server().config.fixed.needsRestart()) {
@@ -124,6 +129,7 @@ final class PgStandby implements PgStage {
         receiverChanges = behindSince == NEVER ? 0 : receiverChanges + (next.receiver().equals(row.receiver()) ? 0 : 1);
         receiverSince = next.receiver().equals(row.receiver()) ? receiverSince : now;
         row = next;
+        hasReadOwnWal |= row.idle() || row.received() > 0;
         seen.enter(CopyReport.Phase.STANDBY);
         seen.position = new CopyPosition(seen.position.term(), row.end());
         seen.backlogBytes = row.end() - row.replayed();
@@ -160,7 +166,8 @@ final class PgStandby implements PgStage {
         long newest = Math.max(driver.timelines.newest(), seen.position.term());
         // It may have received WAL of a timeline that its replay has not reached.
         long term = row.idle() || row.received() <= row.replayed() ? seen.position.term() : newest;
-        seen.offer = Optional.of(new CopyReport.Offer(new CopyPosition(term, row.end()), newest));
+        seen.offer = Optional.of(new CopyReport.Offer(new CopyPosition(term, row.end()), newest))
+                .filter(_ -> hasReadOwnWal);
         return wanted.isPresent() ? compare(wanted.get(), newest, now) : CopyDriver.IDLE_MILLIS;
     }
 

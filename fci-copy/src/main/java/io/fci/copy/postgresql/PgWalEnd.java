@@ -9,18 +9,28 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongBinaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Finds the end of a copy's WAL without its server.
 final class PgWalEnd {
-    private static final Pattern RECORD = Pattern.compile(" lsn: ([0-9A-F]{1,8}/[0-9A-F]{1,8}),");
+    private static final Pattern RECORD = Pattern.compile(
+            "\\(rec/tot\\): *[0-9]+/ *([0-9]+), tx: *[0-9]+, lsn: ([0-9A-F]{1,8}/[0-9A-F]{1,8}),");
     private static final int MAX_SEGMENTS = 4;
 
     private PgWalEnd() {}
 
-    /// One byte past the beginning of the last whole record; unknown if it cannot be read.
+    /// Where the last whole record ends; unknown if it cannot be read.
     static CopyPosition of(PgLayout layout) throws IOException, InterruptedException {
+        var pages = new WalPages(Long.parseLong(layout.control().getOrDefault("WAL block size", "8192")),
+                WalFiles.of(layout).segmentBytes());
+        return inLastRecord(layout, pages::endOfRecord);
+    }
+
+    /// @param offset of the result, from the start and the length of the last whole record
+    private static CopyPosition inLastRecord(PgLayout layout, LongBinaryOperator offset)
+            throws IOException, InterruptedException {
         if (!Files.isExecutable(layout.bin().resolve("pg_waldump"))) {
             return CopyPosition.UNKNOWN;
         }
@@ -41,10 +51,10 @@ final class PgWalEnd {
                     Stream.concat(hasCheckpoint ? Stream.of("--start", checkpoint) : Stream.empty(),
                             Stream.of("--path", layout.wal().toString(), wal.name(first), wal.name(last))).toList()),
                     Map.of("LC_ALL", "C"), PgLayout.TOOL_TIMEOUT);
-            var start = RECORD.matcher(dump.output()).results().mapToLong(each -> PgTimelines.offset(each.group(1)))
-                    .max();
-            if (start.isPresent()) {
-                return new CopyPosition(first.timeline(), start.getAsLong() + 1);
+            var end = RECORD.matcher(dump.output()).results().mapToLong(
+                    each -> offset.applyAsLong(PgTimelines.offset(each.group(2)), Long.parseLong(each.group(1)))).max();
+            if (end.isPresent()) {
+                return new CopyPosition(first.timeline(), end.getAsLong());
             }
         }
         return CopyPosition.UNKNOWN;
@@ -62,7 +72,8 @@ final class PgWalEnd {
         }
         // The programs of another major version cannot read it.
         var end = DurableFile.read(data.resolve("PG_VERSION")).strip().equals(Integer.toString(layout.version()))
-                ? of(layout)
+                // Nodes of all releases compare this position, so it stays one byte past the start of the record.
+                ? inLastRecord(layout, (start, _) -> start + 1)
                 : CopyPosition.UNKNOWN;
         var forks = new PgTimelines(layout.wal()).ancestorsOf(end.term());
         return Optional.of(new FormerData(PgData.systemIdentifier(data), end,

@@ -225,7 +225,7 @@ public final class VerbDriver implements CopyDriver {
         acknowledged |= least >= fork.orElseThrow().offset();
         seen.commitsWait = !lead.set().asynchronous() && least < report.offset();
         seen.primary = Optional.of(new CopyStatus.Primary(lead.epoch(), fork.orElseThrow(), lead.set().version(),
-                acknowledged, false, true, followers));
+                acknowledged, false, true, followers, false, acknowledged ? Math.min(least, report.offset()) : 0));
     }
 
     private Optional<Callable<Runnable>> next(CopyGoal goal, CopyGoal.Task task) {

@@ -66,7 +66,8 @@ public final class CopyWire {
         var out = new WireFields().put("secret", goal.secret().value()).putAll("peer", goal.peers())
                 .put("adopt", goal.adopt())
                 .put("retired", goal.retiredRun()).put("discard", goal.discard())
-                .putIfSet("protects_unlogged", goal.protectsUnlogged()).putIfSet("needed", goal.needed());
+                .putIfSet("protects_unlogged", goal.protectsUnlogged()).putIfSet("needed", goal.needed())
+                .putPosition("acknowledged", goal.acknowledged());
         PostgresWire.write(goal.postgres(), out);
         return (switch (goal.task()) {
             case CopyGoal.Seal() -> out.put("task", "seal");
@@ -83,7 +84,7 @@ public final class CopyWire {
     public static CopyGoal goal(String line) throws IOException {
         return decode(line, in -> new CopyGoal(task(in), new Replication.Secret(in.text("secret")), in.all("peer"),
                 in.flag("adopt"), in.text("retired"), in.text("discard"), in.flag("protects_unlogged"),
-                in.flag("needed"), PostgresWire.read(in)));
+                in.flag("needed"), PostgresWire.read(in), in.position("acknowledged")));
     }
 
     private static CopyGoal.Task task(WireFields in) {
@@ -119,7 +120,8 @@ public final class CopyWire {
         status.primary().ifPresent(primary -> {
             out.put("epoch", primary.epoch()).putPosition("fork", primary.fork()).put("version", primary.version())
                     .put("acknowledged", primary.acknowledged()).put("tampered", primary.tampered())
-                    .put("prepared", primary.prepared()).putIfSet("waits_for_replay", primary.waitsForReplay());
+                    .put("prepared", primary.prepared()).putIfSet("waits_for_replay", primary.waitsForReplay())
+                    .putIfSet("last_commit", primary.lastCommit());
             primary.followers().forEach((id, follower) -> out.put("follower", id).put("flushed", follower.flushed())
                     .put("applied", follower.applied()));
         });
@@ -189,7 +191,8 @@ public final class CopyWire {
         }
         return new CopyStatus.Primary(in.number("epoch"), in.position("fork"), in.number("version"),
                 in.flag("acknowledged"),
-                in.flag("tampered"), in.flag("prepared"), followers, in.flag("waits_for_replay"));
+                in.flag("tampered"), in.flag("prepared"), followers, in.flag("waits_for_replay"),
+                in.optionalNumber("last_commit").orElse(0));
     }
 
     public static String encode(LayoutFacts facts) {

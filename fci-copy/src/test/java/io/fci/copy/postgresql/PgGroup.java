@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 /// Copies of a PostgreSQL database in Debian's layout, and a client that remembers its acknowledged rows.
 final class PgGroup extends CopyGroup {
     /// The files that every start discards or writes again.
-    static final String TRANSIENT = "main.fci/(pgpass|postgresql.conf|pg_hba.conf|.s.PGSQL).*"
+    static final String TRANSIENT = "main.fci/(pgpass|fci.acknowledged|postgresql.conf|pg_hba.conf|.s.PGSQL).*"
             + "|.*/fci.volumes.*"
             + "|main/(postmaster.*|.*/pg_internal.init.*|pg_(dynshmem|stat|subtrans)/.*|pg_replslot/fci_.*)";
     static final Predicate<DiskStep> WAL_FLUSH = step -> step.is(SYNC, "main/pg_wal/[0-9A-F]{24}");

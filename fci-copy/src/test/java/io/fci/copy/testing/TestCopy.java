@@ -14,6 +14,7 @@ import io.fci.copy.wire.PostgresWire;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.replication.PostgresGoal;
+import io.fci.core.state.CopyPosition;
 import io.fci.core.state.Replication;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -51,6 +52,8 @@ public final class TestCopy {
     public boolean needed;
     /// For its next goals and checks.
     public PostgresGoal postgres = PostgresGoal.NONE;
+    /// The log's record, for its next goals.
+    public CopyPosition acknowledged = CopyPosition.UNKNOWN;
     private List<String> prefix = List.of();
     private Optional<Process> process = Optional.empty();
     private Optional<FakeDaemon> daemon = Optional.empty();
@@ -201,7 +204,8 @@ public final class TestCopy {
 
     private void send(CopyGoal.Task task, boolean adopt, String retiredRun, String discard) throws IOException {
         daemon.orElseThrow()
-                .send(new CopyGoal(task, SECRET, PEERS, adopt, retiredRun, discard, true, needed, postgres));
+                .send(new CopyGoal(task, SECRET, PEERS, adopt, retiredRun, discard, true, needed, postgres,
+                        acknowledged));
     }
 
     /// Returns when it offers its position, or has found that it has no data.

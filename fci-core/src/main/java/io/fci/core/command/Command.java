@@ -33,6 +33,7 @@ import io.fci.core.state.State;
 import io.fci.core.state.StopReason;
 import io.fci.core.state.Teardown;
 import java.util.Comparator;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -653,7 +654,8 @@ if (evidence instanceof Evidence.Dead dead && (dead.reason() != LossReason.UNKNO
         @Override
         public Optional<Feature> needs() {
             if (!report.details().facts().equals(CopyFacts.NONE)) {
-                return Optional.of(Feature.COPY_FACTS);
+                return report.details().facts().faults().stream().map(CopyFacts.Fault::needs)
+                        .max(Comparator.comparingInt(Feature::level)).or(() -> Optional.of(Feature.COPY_FACTS));
             }
             if (report.details().volume() != CopyReport.Volume.WORKS) {
                 return Optional.of(Feature.VOLUME_PROBES);
@@ -688,6 +690,14 @@ if (evidence instanceof Evidence.Dead dead && (dead.reason() != LossReason.UNKNO
         @Override
         public Optional<Feature> needs() {
             return Optional.of(Feature.LOSSLESS_SWITCHOVERS);
+        }
+    }
+
+    /// The owner has seen the acknowledgement of a commit that ends at this offset of its term.
+    record RecordCommit(GroupName group, NodeName node, long version, long offset) implements OfCopies {
+        @Override
+        public Optional<Feature> needs() {
+            return Optional.of(Feature.ACKNOWLEDGED_POSITIONS);
         }
     }
 

@@ -3,6 +3,7 @@ package io.fci.core.explain;
 import io.fci.core.placement.RollingUpdate;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Copy;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.MessageCode;
@@ -58,6 +59,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
         var report = CopyStates.report(state, group, node);
         var current = CopyFaults.current(state, group, node);
         boolean owns = group.owner().filter(owner -> owner.node().equals(node)).isPresent();
+        boolean reverted = CopyStates.isReverted(state, group, node);
         var condition = ofProcess(state, child);
         if (condition == Condition.ONLINE && group.spec().role().isPresent()) {
             condition = report.map(each -> ofData(state, group, node, each)).orElse(Condition.STARTING);
@@ -68,6 +70,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                 child.resources().keySet().stream().flatMap(name -> Overlooked.of(state, child, name).stream())
                         .findFirst(),
                 current.map(each -> CopyFaults.of(each).stream().map(Wording::of).collect(Collectors.joining("; "))),
+                Optional.of(MessageCode.COPY_REVERTED).filter(_ -> reverted).map(code -> Wording.of(code.of())),
                 report.map(each -> each.details().note()), report.map(each -> each.details().facts().remarks()),
                 CopySettings.of(state, group, node).filter(CopySettings.PENDING::equals)
                         .map(_ -> "it has not loaded the group's settings yet"),
@@ -87,7 +90,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                         : "runs the previous definition").filter(_ -> RollingUpdate.isOutdated(group, child)),
                 killAtExpiry(state, group, child).map(when -> when + ", which loses what it has not written to disk"));
         return new CopyView(node, group.spec().everyNode() ? Role.NONE : owns ? Role.PRIMARY : Role.STANDBY, condition,
-                copy.isInSync() && !CopyStates.policy(group).asynchronous() && !hasOtherData(copy),
+                copy.isInSync() && !CopyStates.policy(group).asynchronous() && !hasOtherData(copy) && !reverted,
                 current.filter(each -> each.details().isImpaired()).isEmpty(),
                 details.flatMap(Optional::stream).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")));
     }
@@ -161,13 +164,13 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
             case CLONING -> Condition.CLONING;
             case STOPPED -> Condition.STOPPED;
             case STANDBY, PRIMARY -> {
-                if (copy.isKept()) {
+                if (copy.isKept() || report.details().facts().has(CopyFacts.Fault.HAS_LOST_COMMITS)) {
                     yield Condition.KEPT;
                 }
                 if (CopyStates.policy(group).asynchronous()) {
                     yield isCatchingUp(state, group, node, report) ? Condition.CATCHING_UP : Condition.ONLINE;
                 }
-                yield !copy.dataId().equals(report.dataId())
+                yield !copy.dataId().equals(report.dataId()) || CopyStates.isReverted(state, group, node)
                         ? Condition.CATCHING_UP
                         : copy.isInSync() ? Condition.IN_SYNC : Condition.JOINING;
             }

@@ -52,6 +52,8 @@ final class CopyProblems {
                         + "; the group moves once enough other copies have room");
                 case DATA_UNREADABLE -> add.accept(ProblemCode.WRITES_REFUSED,
                         "repair the files on " + node + "; the group moves once enough other copies work");
+                case HAS_LOST_COMMITS -> add.accept(ProblemCode.COMMITS_LOST, "salvage them from the server on " + node
+                        + "; then 'fci rebuild " + group.name() + " " + node + "' erases its data");
                 case ARCHIVE_FAILS -> add.accept(ProblemCode.ARCHIVE_FAILING, "repair the archive command; " + logs);
                 case ARCHIVE_GAP -> add.accept(ProblemCode.ARCHIVE_GAP, "bring absent copies back; if the gap stays,"
                         + " take a new base backup, and then delete fci.archive in the data directory on " + node);

@@ -63,6 +63,8 @@ public enum ProblemCode {
     /// A copy is not in sync, its volume, data files or certificate do not work, or a service on every node does not
     /// run on one of them.
     COPY_INCOMPLETE(Severity.WARNING),
+    /// A copy is `kept`, because it has [acknowledged commits that the primary lacks](replication.md#restored-disks).
+    COMMITS_LOST(Severity.CRITICAL),
     /// The primary refuses writes, its data volume is full, or it cannot open its data files.
     WRITES_REFUSED(Severity.CRITICAL),
     /// A copy's server is alive but refuses FCI, so FCI can neither check it nor change its role.

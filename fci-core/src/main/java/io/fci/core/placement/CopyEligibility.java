@@ -109,7 +109,8 @@ public final class CopyEligibility {
                     .orElse(MessageCode.HAS_NO_COPY.of()));
             case IN_SYNC -> report.filter(each -> !each.dataId().equals(copy.dataId())
                     && !(each.dataId().isEmpty() && each.phase() == CopyReport.Phase.STARTING))
-                    .map(_ -> MessageCode.HAS_LOST_COPY.of());
+                    .map(_ -> MessageCode.HAS_LOST_COPY.of()).or(() -> Optional.of(MessageCode.HAS_REVERTED_COPY.of())
+                            .filter(_ -> CopyStates.isReverted(state, group, node)));
         };
     }
 

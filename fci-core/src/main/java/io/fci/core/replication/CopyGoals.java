@@ -3,6 +3,7 @@ package io.fci.core.replication;
 import io.fci.core.placement.AdoptionCheck;
 import io.fci.core.placement.Switchover;
 import io.fci.core.state.ChildGroups;
+import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
@@ -36,7 +37,9 @@ public final class CopyGoals {
                         && AdoptionCheck.passes(state, group),
                 owns ? "" : replication.term().run(), replication.copy(self).discard().orElse(""),
                 replication.adoption().filter(adoption -> !adoption.discardUnlogged()).isPresent(),
-                !owns && isNeeded(state, group, self), PostgresGoal.of(state, group, self, owns));
+                !owns && isNeeded(state, group, self), PostgresGoal.of(state, group, self, owns),
+                replication.acknowledged().filter(_ -> !CopyStates.policy(group).asynchronous())
+                        .orElse(CopyPosition.UNKNOWN));
     }
 
     private static boolean isNeeded(State state, Group group, NodeName self) {

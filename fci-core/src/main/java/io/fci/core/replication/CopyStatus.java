@@ -31,15 +31,17 @@ public record CopyStatus(String run, CopyReport.Phase phase, String dataId, Copy
     /// @param prepared it is ready for its demotion
     /// @param followers by data ID; for Redis, by address
     /// @param waitsForReplay commits wait until the standbys have applied them
+    /// @param lastCommit the offset at which a client's last acknowledged commit ends, or a later one that every member
+    ///        has stored; 0 if that is unknown
     public record Primary(long epoch, CopyPosition fork, long version, boolean acknowledged, boolean tampered,
-            boolean prepared, SortedMap<String, Follower> followers, boolean waitsForReplay) {
+            boolean prepared, SortedMap<String, Follower> followers, boolean waitsForReplay, long lastCommit) {
         public Primary {
             followers = Sorted.copyOf(followers);
         }
 
         public Primary(long epoch, CopyPosition fork, long version, boolean acknowledged, boolean tampered,
                 boolean prepared, SortedMap<String, Follower> followers) {
-            this(epoch, fork, version, acknowledged, tampered, prepared, followers, false);
+            this(epoch, fork, version, acknowledged, tampered, prepared, followers, false, 0);
         }
     }
 

@@ -35,6 +35,7 @@ public final class CopySupervisor {
     private static final long MAX_STATUS_AGE_MILLIS = 2_000;
 
     private final NodeName self;
+    private final CommitRecorder recorder = new CommitRecorder();
     private Optional<CopyStatus> status = Optional.empty();
     private SetPlanner planner = new SetPlanner();
     private MemberPlanner members = new MemberPlanner();
@@ -64,8 +65,9 @@ public final class CopySupervisor {
     }
 
     public void observe(Group group, CopyStatus next, long now) {
-        if (!isPromoting(next)
-                || status.filter(last -> isPromoting(last) && last.position().equals(next.position())).isEmpty()) {
+        if (!isPromoting(group, next)
+                || status.filter(last -> isPromoting(group, last) && last.position().equals(next.position()))
+                        .isEmpty()) {
             progressAt = now;
         }
         // A server needs time to recover from a stall, so it gets its whole timeouts again.
@@ -96,8 +98,20 @@ public final class CopySupervisor {
         return status.details().volume() == CopyReport.Volume.STALLED;
     }
 
-    private static boolean isPromoting(CopyStatus status) {
-        return status.phase() == Phase.PRIMARY && status.primary().isEmpty();
+    private boolean isPromoting(Group group, CopyStatus status) {
+        return (status.phase() == Phase.PRIMARY && status.primary().isEmpty()) || isHeldBack(group, status);
+    }
+
+    /// The log may choose a copy without its offer, so its position is checked here too.
+    private boolean isHeldBack(Group group, CopyStatus status) {
+        return ownEpoch(group).isPresent() && !group.replication().isPromoted() && status.phase() != Phase.PRIMARY
+                && !CopyStates.policy(group).asynchronous() && group.replication().lacksAcknowledged(status.position());
+    }
+
+    /// A chosen copy that is not known to have the last recorded commit stays sealed, and so finds its true position.
+    public CopyGoal goal(State state, Group group, CopyGoals.RoleStep step) {
+        var goal = CopyGoals.of(state, group, self, step);
+        return status.filter(each -> isHeldBack(group, each)).isPresent() ? goal.withTask(new CopyGoal.Seal()) : goal;
     }
 
     /// The guard has frozen and killed the copy. Its exit, and with it the report of its failure, may take any time.
@@ -139,6 +153,11 @@ public final class CopySupervisor {
     public Optional<Command.OfCopies> changeOfSet(State state, Group group, long now) {
         return ownEpoch(group).filter(epoch -> epoch == plannedEpoch)
                 .flatMap(_ -> planner.next(state, group, now).or(() -> members.next(state, group)));
+    }
+
+    /// The caller has to propose the result.
+    public Optional<Command.OfCopies> commitToRecord(State state, Group group, long now) {
+        return status.flatMap(each -> recorder.next(state, group, self, each, now));
     }
 
     /// Empty if the log is up to date.
@@ -208,6 +227,7 @@ public final class CopySupervisor {
                                         settled.map(CopyReport.Details::facts)
                                                 .filter(last -> last.settings().equals(details.facts().settings()))
                                                 .orElse(details.facts()))
+                                        .storableIn(state)
                                 : CopyFacts.NONE));
         // The log could still have this report at the next failover, when the copy has received more.
         return asynchronous && CopyGoals.follow(state, group, self).isPresent() ? report.following() : report;
@@ -297,6 +317,9 @@ public final class CopySupervisor {
         // A rebuild need not restart the server. Such a copy refuses its promotion, and no timeout would end the wait.
         if (status.filter(each -> !each.dataId().equals(group.replication().copy(self).dataId())).isPresent()) {
             return Optional.of("its copy no longer has the data for which it was chosen");
+        }
+        if (status.filter(each -> each.offer().isPresent() && isHeldBack(group, each)).isPresent()) {
+            return Optional.of("its copy " + Wording.of(MessageCode.HAS_REVERTED_COPY.of()));
         }
         var storageFault = CopyStates.report(state, group, self).flatMap(CopySupervisor::storageFault);
         if (storageFault.isEmpty() || !hasBetterCopies(state, group) || !hasSuccessor(state, group)) {

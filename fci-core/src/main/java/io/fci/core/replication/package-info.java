@@ -12,6 +12,8 @@
 /// - R7: A new primary is online only after one commit of its own has returned.
 /// - R8: The set never shrinks below `min_copies`.
 /// - R9: A copy is rewound or cloned only from the promoted primary of the newest epoch.
+/// - R10: No copy is promoted below the acknowledged commit that the log has recorded. This matters only if a disk has
+///   returned to an earlier state.
 ///
 /// The promoted copy is in the old primary's set and never acknowledges to it again, so the old primary completes no
 /// commit.

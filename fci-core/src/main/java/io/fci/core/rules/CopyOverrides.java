@@ -60,7 +60,7 @@ final class CopyOverrides {
                                 + "'. To start from restored data, delete the group and create it again with"
                                 + " --data-from",
                         "node", node.value()));
-        var next = group.replication().withVersion(turn.revision())
+        var next = group.replication().withVersion(turn.revision()).withAcknowledged(Optional.empty())
                 .withTerm(group.replication().term().withEnd(Optional.empty()));
         for (var other : Stream
                 .concat(ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf),

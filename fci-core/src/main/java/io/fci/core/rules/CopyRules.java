@@ -54,6 +54,7 @@ public final class CopyRules {
             case Command.SetCopies c -> set(turn, group, c);
             case Command.ConfirmCopy c -> confirm(turn, group, c);
             case Command.SetMember c -> MemberRules.set(turn, group, c);
+            case Command.RecordCommit c -> AcknowledgedRules.record(turn, group, c);
             case Command.PrimaryPrepared c -> prepared(turn, group, c);
             case Command.AcceptDataLoss c -> CopyOverrides.acceptDataLoss(turn, group, c.node());
             case Command.RebuildCopy c -> CopyOverrides.rebuild(turn, group, c.node());
@@ -190,7 +191,8 @@ public final class CopyRules {
             turn.event(Severity.WARNING, EventCode.TERM_SKIPPED, group, Optional.of(c.node()),
                     MessageCode.TERM_SKIPPED.of(group.name(), c.fork().term(), term.number()));
         }
-        return MemberRules.promoted(turn.state(), group, replication.withTerm(term.promotedAt(c.fork())), c.node());
+        return MemberRules.promoted(turn.state(), group,
+                AcknowledgedRules.promoted(replication, c.fork()).withTerm(term.promotedAt(c.fork())), c.node());
     }
 
     private static Message dropReason(State state, Group group, NodeName node) {
@@ -268,6 +270,7 @@ public final class CopyRules {
             return group;
         }
         var report = CopyStates.report(turn.state(), group, node).orElseThrow();
+        AcknowledgedRules.assigned(turn, group, node, report);
         var next = group.replication();
         long highest = next.copies().values().stream()
                 .flatMap(copy -> copy.report().flatMap(CopyReport::offer).stream())

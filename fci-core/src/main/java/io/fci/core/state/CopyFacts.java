@@ -3,6 +3,7 @@ package io.fci.core.state;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// What a driver has found out about its server, beyond its role and its position.
 ///
@@ -59,7 +60,14 @@ public record CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedS
         /// Other copies could not verify its certificate.
         CERTIFICATE_REJECTED,
         /// New sessions fail, because data files of this copy are missing or cannot be opened.
-        DATA_UNREADABLE
+        DATA_UNREADABLE,
+        /// It has acknowledged commits that the primary lacks, so it follows no primary until it is rebuilt.
+        HAS_LOST_COMMITS;
+
+        /// What the log needs before it can store this fault.
+        public Feature needs() {
+            return this == HAS_LOST_COMMITS ? Feature.ACKNOWLEDGED_POSITIONS : Feature.COPY_FACTS;
+        }
     }
 
     public boolean has(Fault fault) {
@@ -69,6 +77,13 @@ public record CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedS
     /// Whether the driver may get no answer from the server, however long it waits.
     public boolean deniesSessions() {
         return has(Fault.REFUSES_FCI) || has(Fault.DATA_UNREADABLE);
+    }
+
+    /// Without the faults that the state's feature level cannot store.
+    public CopyFacts storableIn(State state) {
+        return new CopyFacts(persistence,
+                new TreeSet<>(faults.stream().filter(fault -> fault.needs().isIn(state)).toList()), remarks, former,
+                settings);
     }
 
     public CopyFacts withPersistence(Optional<FinalPosition.Persistence> next) {

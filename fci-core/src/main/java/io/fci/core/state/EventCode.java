@@ -217,6 +217,8 @@ public enum EventCode {
     COPY_DROPPED,
     /// A copy may have writes that the new primary lacks, and stays untouched until `fci rebuild`. Severity: warning.
     COPY_KEPT,
+    /// The next primary of an asynchronous group lacks acknowledged writes. Severity: warning.
+    WRITES_LOST,
     /// A copy's volume or server has a fault that a restart would not repair. Severity: warning.
     COPY_IMPAIRED,
     /// A request stops the last running copy of a group without persistence. Severity: warning.

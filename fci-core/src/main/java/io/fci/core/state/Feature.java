@@ -202,7 +202,9 @@ public enum Feature {
     /// The start of a replicated group is not reported as blocked before its copies have been told to start.
     COPIES_START_FIRST(5),
     /// The outage of a move begins with its owner's last heartbeat, if the owner had crashed before the move.
-    OUTAGES_BEFORE_A_MOVE(5);
+    OUTAGES_BEFORE_A_MOVE(5),
+    /// The log records [Replication#acknowledged], and a copy may report that its primary lacks acknowledged commits.
+    ACKNOWLEDGED_POSITIONS(6);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

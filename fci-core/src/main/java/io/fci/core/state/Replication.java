@@ -14,10 +14,14 @@ import java.util.TreeMap;
 ///        reuses standbys
 /// @param rollout the operation of the last update that restarts copies. The group's own operation changes meanwhile
 /// @param restart present while the rollout is a requested restart
+/// @param acknowledged the end of a recent acknowledged commit. A disk that is restored from a snapshot keeps its data
+///        ID, so only its position shows what it lacks
 public record Replication(SortedMap<NodeName, Copy> copies, long version, Term term, Secret secret,
-        Optional<AdoptionTerms> adoption, OptionalLong rollout, Optional<Restart> restart) {
+        Optional<AdoptionTerms> adoption, OptionalLong rollout, Optional<Restart> restart,
+        Optional<CopyPosition> acknowledged) {
     public static final Replication NONE = new Replication(Sorted.empty(), 0,
-            Term.of(0, ""), Secret.NONE, Optional.empty(), OptionalLong.empty(), Optional.empty());
+            Term.of(0, ""), Secret.NONE, Optional.empty(), OptionalLong.empty(), Optional.empty(),
+            Optional.empty());
 
     public Replication {
         copies = Sorted.copyOf(copies);
@@ -73,6 +77,16 @@ public record Replication(SortedMap<NodeName, Copy> copies, long version, Term t
         return term.fork().isPresent();
     }
 
+    /// Whether a copy at this position lacks an acknowledged commit. Its term is left out, because a standby does not
+    /// always know it, and data that has kept its ID has never left the group's history.
+    public boolean lacksAcknowledged(CopyPosition position) {
+        return acknowledged.filter(commit -> position.offset() < commit.offset()).isPresent();
+    }
+
+    public boolean isNewerThanAcknowledged(CopyPosition commit) {
+        return acknowledged.filter(last -> commit.compareTo(last) <= 0).isEmpty();
+    }
+
     public Copy copy(NodeName node) {
         return copies.getOrDefault(node, Copy.NONE);
     }
@@ -94,30 +108,34 @@ public record Replication(SortedMap<NodeName, Copy> copies, long version, Term t
 
     public Replication with(NodeName node, Copy copy) {
         return new Replication(copy.equals(Copy.NONE) ? Sorted.without(copies, node) : Sorted.with(copies, node, copy),
-                version, term, secret, adoption, rollout, restart);
+                version, term, secret, adoption, rollout, restart, acknowledged);
     }
 
     public Replication withVersion(long revision) {
-        return new Replication(copies, revision, term, secret, adoption, rollout, restart);
+        return new Replication(copies, revision, term, secret, adoption, rollout, restart, acknowledged);
     }
 
     public Replication withTerm(Term next) {
-        return new Replication(copies, version, next, secret, adoption, rollout, restart);
+        return new Replication(copies, version, next, secret, adoption, rollout, restart, acknowledged);
     }
 
     public Replication withSecret(Secret next) {
-        return new Replication(copies, version, term, next, adoption, rollout, restart);
+        return new Replication(copies, version, term, next, adoption, rollout, restart, acknowledged);
     }
 
     public Replication withAdoption(Optional<AdoptionTerms> next) {
-        return new Replication(copies, version, term, secret, next, rollout, restart);
+        return new Replication(copies, version, term, secret, next, rollout, restart, acknowledged);
     }
 
     public Replication withRollout(OptionalLong operation) {
-        return new Replication(copies, version, term, secret, adoption, operation, restart);
+        return new Replication(copies, version, term, secret, adoption, operation, restart, acknowledged);
     }
 
     public Replication withRestart(Optional<Restart> round) {
-        return new Replication(copies, version, term, secret, adoption, rollout, round);
+        return new Replication(copies, version, term, secret, adoption, rollout, round, acknowledged);
+    }
+
+    public Replication withAcknowledged(Optional<CopyPosition> position) {
+        return new Replication(copies, version, term, secret, adoption, rollout, restart, position);
     }
 }

@@ -35,6 +35,7 @@ public final class CopyFaults {
             case REFUSES_WRITES -> MessageCode.REFUSES_WRITES;
             case CANNOT_STORE -> MessageCode.CANNOT_STORE;
             case DATA_UNREADABLE -> MessageCode.DATA_UNREADABLE;
+            case HAS_LOST_COMMITS -> MessageCode.HAS_LOST_COMMITS;
             case ARCHIVE_FAILS -> MessageCode.ARCHIVE_FAILS;
             case ARCHIVE_GAP -> MessageCode.ARCHIVE_GAP;
             case STRANDED_SLOT -> MessageCode.STRANDED_SLOT;

@@ -45,6 +45,15 @@ public final class CopyStates {
         return report(state, group, node).flatMap(CopyReport::offer);
     }
 
+    /// Whether it is an in-sync copy by its data ID, but has offered less than an acknowledged commit.
+    public static boolean isReverted(State state, Group group, NodeName node) {
+        var copy = group.replication().copy(node);
+        return copy.isInSync() && !policy(group).asynchronous()
+                && report(state, group, node).filter(report -> report.dataId().equals(copy.dataId()))
+                        .flatMap(CopyReport::offer)
+                        .filter(offer -> group.replication().lacksAcknowledged(offer.position())).isPresent();
+    }
+
     /// Whether it is a standby that read addresses may follow.
     public static boolean servesReads(State state, Group group, NodeName node) {
         return isCurrentStandby(state, group, node)
@@ -117,7 +126,8 @@ public final class CopyStates {
         return group.owner().filter(owner -> owner.node().equals(node)).isEmpty() && report(state, group, node)
                 .filter(report -> report.phase() == CopyReport.Phase.STANDBY && (policy(group).asynchronous()
                         ? !copy.isKept()
-                        : copy.isInSync() && copy.dataId().equals(report.dataId())))
+                        : copy.isInSync() && copy.dataId().equals(report.dataId()) && !isReverted(state, group, node)
+                                && !report.details().facts().has(CopyFacts.Fault.HAS_LOST_COMMITS)))
                 .isPresent();
     }
 
@@ -132,6 +142,9 @@ public final class CopyStates {
                         && each.dataId().isEmpty()));
         if (report.isPresent() && !report.get().dataId().equals(group.replication().copy(node).dataId())) {
             return Optional.of(MessageCode.COPY_DATA_REPLACED.of());
+        }
+        if (hasFault(state, group, node, CopyFacts.Fault.HAS_LOST_COMMITS)) {
+            return Optional.of(MessageCode.COPY_HAS_LOST_COMMITS.of());
         }
         return isIn(state, group, node, CopyReport.Phase.STANDBY)
                 ? Optional.empty()

@@ -112,6 +112,13 @@ public final class Wording {
                     + " copies are kept until they are rebuilt";
             case COPY_NEEDED -> "the copy of {0} is needed: commits wait for {1} copies, and too few others are"
                     + " running";
+            case HAS_REVERTED_COPY -> "lacks acknowledged commits, as after a restore of its disk from a snapshot";
+            case COPY_REVERTED -> "it lacks acknowledged commits, as after a restore of its disk from a snapshot";
+            case HAS_LOST_COMMITS -> "it has acknowledged commits that the primary lacks";
+            case COPY_HAS_LOST_COMMITS -> "it could not follow the primary without losing commits";
+            case WRITES_LOST ->
+                "the copy of {0} on {1} takes over, although its position is {2} bytes before that of an"
+                        + " acknowledged write";
             case COPY_CAUGHT_UP -> "the copy of {0} on {1} has caught up";
             case COPY_BEHIND -> "it was {0} behind";
             case COPY_KEPT -> "the copy of {0} on {1} may have writes that the one on {2} lacks, and is kept until it"

@@ -107,6 +107,11 @@ final class ToyCopy {
         dataId = flaw == Flaw.KEEPS_ITS_ID_WHEN_WIPED ? dataId : "";
     }
 
+    /// Its disk returns to the time when it had this many writes.
+    void revert(int size) {
+        writes.subList(size, writes.size()).clear();
+    }
+
     boolean isPrimary(long epoch) {
         return running && lead.filter(each -> each.epoch() == epoch).isPresent();
     }
@@ -228,6 +233,6 @@ final class ToyCopy {
                         volume,
                         new CopyFacts(persistence, faults, "", former.filter(_ -> dataId.isEmpty()), settings)),
                 lead.map(each -> new CopyStatus.Primary(each.epoch(), new CopyPosition(term - 1, fork), claimedVersion,
-                        committed > fork, false, true, followers)));
+                        committed > fork, false, true, followers, false, committed > fork ? committed : 0)));
     }
 }

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// A node's daemon, with the real [CopySupervisor] and [CopyGoals]. It has no lease: a host that the log has given up
+/// A node's daemon, with the real [CopySupervisor]. It has no lease: a host that the log has given up
 /// keeps running on what it last knew, because the promise must hold without one.
 final class ToyHost {
     private static final Replication.Secret SECRET = new Replication.Secret("secret");
@@ -82,7 +82,8 @@ final class ToyHost {
             supervisor.report(known, group, SECRET, now).ifPresent(log);
             var current = stepOf(group);
             supervisor.changeOfSet(known, group, now).filter(_ -> current != RoleStep.STOPPED).ifPresent(log);
-            goal = Optional.of(CopyGoals.of(known, group, name, current));
+            supervisor.commitToRecord(known, group, now).ifPresent(log);
+            goal = Optional.of(supervisor.goal(known, group, current));
         });
     }
 

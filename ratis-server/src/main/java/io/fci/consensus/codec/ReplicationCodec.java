@@ -32,6 +32,7 @@ final class ReplicationCodec {
         replication.adoption().map(ReplicationCodec::encode).ifPresent(out::setAdoption);
         replication.rollout().ifPresent(out::setRollout);
         replication.restart().map(Enum::name).ifPresent(out::setRestart);
+        replication.acknowledged().map(ReplicationCodec::encode).ifPresent(out::setAcknowledged);
         term.avoid().map(NodeName::value).ifPresent(out::setAvoid);
         replication.copies().forEach((node, copy) -> {
             var each = out.addCopiesBuilder().setNode(node.value()).setMembership(copy.membership().name())
@@ -61,7 +62,8 @@ final class ReplicationCodec {
                 at.optional("adoption", in.hasAdoption(), in.getAdoption(), ReplicationCodec::decode),
                 at.natural("rollout", in.hasRollout(), in.getRollout()),
                 at.optional("restart", in.hasRestart(), in.getRestart(),
-                        (name, place) -> place.made(() -> Replication.Restart.valueOf(name))));
+                        (name, place) -> place.made(() -> Replication.Restart.valueOf(name))),
+                at.optional("acknowledged", in.hasAcknowledged(), in.getAcknowledged(), ReplicationCodec::decode));
     }
 
     private static Copy decode(StateProto.Replication.Copy in, At at) {
@@ -107,6 +109,7 @@ final class ReplicationCodec {
             }
             case Command.ConfirmCopy c -> out.setConfirm(c.version());
             case Command.SetMember c -> c.run().ifPresent(out.getMemberBuilder().setVersion(c.version())::setRun);
+            case Command.RecordCommit c -> out.getCommitBuilder().setVersion(c.version()).setOffset(c.offset());
             case Command.PrimaryPrepared c -> out.setPrepared(c.epoch());
             case Command.AcceptDataLoss c -> c.generation().ifPresent(out.getAcceptDataLossBuilder()::setGeneration);
             case Command.RebuildCopy _ -> out.setRebuild(CopiesProto.ChangeCopies.Rebuild.getDefaultInstance());
@@ -141,6 +144,11 @@ final class ReplicationCodec {
                 place.known(member);
                 return new Command.SetMember(group, node, place.natural("version", member.getVersion()),
                         place.optional("run", member.hasRun(), member.getRun(), At::text));
+            });
+            case COMMIT -> at.required("commit", true, in.getCommit(), (commit, place) -> {
+                place.known(commit);
+                return new Command.RecordCommit(group, node, place.natural("version", commit.getVersion()),
+                        place.natural("offset", commit.getOffset()));
             });
             case PREPARED -> new Command.PrimaryPrepared(group, node, at.natural("prepared", in.getPrepared()));
             case ACCEPT_DATA_LOSS -> at.required("accept_data_loss", true, in.getAcceptDataLoss(), (accept, place) -> {

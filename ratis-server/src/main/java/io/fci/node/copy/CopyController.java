@@ -6,7 +6,6 @@ import io.fci.core.command.Proposal;
 import io.fci.core.reconcile.Orders;
 import io.fci.core.reconcile.Orders.EpochKey;
 import io.fci.core.replication.CopyGoal;
-import io.fci.core.replication.CopyGoals;
 import io.fci.core.replication.CopyGoals.RoleStep;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.replication.CopySupervisor;
@@ -43,6 +42,8 @@ public final class CopyController {
     private final Runnable wake;
     private final SerialProposer reports;
     private final SerialProposer changes;
+    /// Apart from the changes, which must not wait for a record that got lost.
+    private final SerialProposer commits;
     private final SerialProposer preparations;
     private final RoleProgress role;
     private CopySupervisor supervisor;
@@ -75,6 +76,7 @@ public final class CopyController {
         this.supervisor = new CopySupervisor(context.self(), now());
         this.reports = new SerialProposer(context.log(), this::now, wake);
         this.changes = new SerialProposer(context.log(), this::now, wake);
+        this.commits = new SerialProposer(context.log(), this::now, () -> {});
         this.preparations = new SerialProposer(context.log(), this::now, wake);
         this.role = new RoleProgress(context.self());
         this.demotedAt = now();
@@ -162,8 +164,11 @@ public final class CopyController {
         if (mayChange && connected && step != RoleStep.STOPPED) {
             supervisor.changeOfSet(state, group, now()).ifPresent(changes::propose);
         }
+        if (commits.isFree()) {
+            supervisor.commitToRecord(state, group, now()).ifPresent(commits::propose);
+        }
         detectFailures(state, group);
-        var goal = Optional.of(CopyGoals.of(state, group, context.self(), step))
+        var goal = Optional.of(supervisor.goal(state, group, step))
                 .filter(each -> status().isPresent() && !sent.equals(Optional.of(each)));
         sent = goal.isPresent() ? goal : sent;
         return goal;

@@ -1,0 +1,85 @@
+package io.fci.copy.postgresql;
+
+import io.fci.copy.driver.AcknowledgedFile;
+import io.fci.copy.driver.CopyFailure;
+import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyFacts;
+import io.fci.core.state.CopyPosition;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Keeps a copy away from a primary that lacks one of its acknowledged commits, because following it would erase them.
+/// Such a primary was promoted from a restored disk.
+final class PgDivergenceCheck {
+    private final PgDriver driver;
+    private final AcknowledgedFile acknowledged;
+    private final PgQuestions questions;
+    /// The primary that `kept` is about.
+    private Optional<CopyGoal.Follow> checked = Optional.empty();
+    private boolean kept;
+    private String problem = "";
+
+    PgDivergenceCheck(PgDriver driver, AcknowledgedFile acknowledged) {
+        this.driver = driver;
+        this.acknowledged = acknowledged;
+        this.questions = new PgQuestions(driver);
+    }
+
+    /// The goal, without its primary unless that is known to have the commits.
+    CopyGoal restrict(CopyGoal goal, long now) throws IOException, InterruptedException, CopyFailure {
+        var dataId = driver.seen.dataId;
+        var commit = acknowledged.of(dataId);
+        if (commit.isEmpty() || dataId.equals(goal.discard()) || driver.seen.lead(goal).isPresent()) {
+            checked = Optional.empty();
+            kept = false;
+            problem = "";
+            return goal;
+        }
+        if (!(goal.task() instanceof CopyGoal.Follow primary)) {
+            problem = "";
+            return goal;
+        }
+        if (!checked.equals(Optional.of(primary))) {
+            var included = includes(primary, commit.get(), now);
+            checked = included.map(_ -> primary);
+            kept = included.map(answer -> !answer).orElse(kept);
+        }
+        return checked.isPresent() && !kept ? goal : goal.withTask(new CopyGoal.Seal());
+    }
+
+    /// Empty until the primary has answered, if it has to be asked.
+    private Optional<Boolean> includes(CopyGoal.Follow primary, CopyPosition commit, long now)
+            throws IOException, InterruptedException, CopyFailure {
+        if (commit.term() == primary.term()) {
+            // A log that was restored as well hands out the same term again.
+            return Optional.of(driver.timelines.fork(commit.term()).map(primary.fork()::equals).orElse(true));
+        }
+        var known = Stream
+                .concat(driver.timelines.ancestorsOf(primary.fork().term()).stream(), Stream.of(primary.fork()))
+                .toList();
+        return (known.stream().anyMatch(end -> end.term() == commit.term()) ? Optional.of(known) : ask(primary, now))
+                .map(history -> history.stream()
+                        .anyMatch(end -> end.term() == commit.term() && end.offset() >= commit.offset()));
+    }
+
+    private Optional<List<CopyPosition>> ask(CopyGoal.Follow primary, long now)
+            throws InterruptedException, CopyFailure {
+        try {
+            return questions.ask(primary, driver.access(primary).historyColumn(), now).map(PgTimelines::ancestors);
+        } catch (IOException e) {
+            problem = "it cannot reach the primary: " + e.getMessage();
+            return Optional.empty();
+        }
+    }
+
+    void describe() {
+        if (kept) {
+            driver.seen.faults.add(CopyFacts.Fault.HAS_LOST_COMMITS);
+        }
+        if (checked.isEmpty() && !problem.isEmpty()) {
+            driver.seen.note = problem;
+        }
+    }
+}
