@@ -47,7 +47,8 @@ public final class ObedientCopies {
                 .orElse(Phase.EMPTY);
         var phase = owns ? Phase.PRIMARY : dataId.isEmpty() ? withoutData : Phase.STANDBY;
         var current = CopyStates.report(state, group, node);
-        var offer = Optional.of(offer(state, group, current)).filter(_ -> group.owner().isEmpty());
+        var offer = current.flatMap(CopyReport::offer).filter(_ -> CopyStates.isReverted(state, group, node))
+                .or(() -> Optional.of(offer(state, group, current))).filter(_ -> group.owner().isEmpty());
         var volume = current.map(report -> report.details().volume()).orElse(CopyReport.Volume.WORKS);
         var term = group.replication().term();
         // Any other new run would count as a restart.
@@ -69,11 +70,10 @@ public final class ObedientCopies {
     /// In a planned change, a copy has reached the demoted primary's final position, unless it has offered another.
     private static CopyReport.Offer offer(State state, Group group, Optional<CopyReport> current) {
         // The last primary of an asynchronous group would win a tie of unknown positions.
-        var common = CopyStates.keepsLastWrites(state, group)
-                ? new CopyPosition(group.replication().term().number(), 0)
-                : CopyPosition.UNKNOWN;
+        var common = new CopyPosition(CopyStates.keepsLastWrites(state, group) ? group.replication().term().number() : 0,
+                group.replication().acknowledged().map(CopyPosition::offset).orElse(0L));
         return group.replication().term().end().map(end -> {
-            var position = end.isKnown() ? end.position() : new CopyPosition(end.position().term(), 0);
+            var position = end.isKnown() ? end.position() : new CopyPosition(end.position().term(), common.offset());
             return current.flatMap(CopyReport::offer).orElse(new CopyReport.Offer(position, 0));
         }).orElse(new CopyReport.Offer(common, 0));
     }
