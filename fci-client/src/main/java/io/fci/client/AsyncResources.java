@@ -2,8 +2,10 @@ package io.fci.client;
 
 import io.fci.v1.DescribeOcfAgentResponse;
 import io.fci.v1.ListResourceTypesResponse;
+import io.fci.v1.RestartResourceRequest;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /// The calls of [Resources] with futures. See [AsyncClient] for threads and cancellation.
 public final class AsyncResources {
@@ -22,7 +24,17 @@ public final class AsyncResources {
     /// @param validateOnly true for a dry run
     /// @return a future of the operation, if anything has to start, stop or move
     public CompletableFuture<Optional<OperationHandle>> restart(String name, String requestId, boolean validateOnly) {
-        return calls.async(resources.restartAction(name, requestId, validateOnly));
+        return restart(name, request -> request.setRequestId(requestId).setValidateOnly(validateOnly));
+    }
+
+    /// Asynchronous form of [Resources#restart(String, Consumer)].
+    ///
+    /// @param name its name
+    /// @param settings sets further fields of the request, such as `in_place`
+    /// @return a future of the operation, if anything has to start, stop or move
+    public CompletableFuture<Optional<OperationHandle>> restart(String name,
+            Consumer<RestartResourceRequest.Builder> settings) {
+        return calls.async(resources.restartAction(name, settings));
     }
 
     /// Asynchronous form of [Resources#fail(String, String, boolean)].

@@ -11,6 +11,7 @@ import io.fci.v1.RestartResourceRequest;
 import io.fci.v1.TakeResourceOfflineRequest;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// Calls for single resources, named like "groups/orders/resources/app", and for resource types.
 public final class Resources {
@@ -35,7 +36,16 @@ public final class Resources {
     /// @param validateOnly true for a dry run
     /// @return the operation, if anything has to start, stop or move
     public Optional<OperationHandle> restart(String name, String requestId, boolean validateOnly) {
-        return calls.block(restartAction(name, requestId, validateOnly));
+        return restart(name, request -> request.setRequestId(requestId).setValidateOnly(validateOnly));
+    }
+
+    /// Restarts a resource.
+    ///
+    /// @param name its name
+    /// @param settings sets further fields of the request, such as `in_place`
+    /// @return the operation, if anything has to start, stop or move
+    public Optional<OperationHandle> restart(String name, Consumer<RestartResourceRequest.Builder> settings) {
+        return calls.block(restartAction(name, settings));
     }
 
     /// Treats a resource as if its health check had failed.
@@ -83,10 +93,11 @@ public final class Resources {
         return calls.block(describeOcfAgentAction(agent));
     }
 
-    Action<Optional<OperationHandle>> restartAction(String name, String requestId, boolean validateOnly) {
-        var id = Calls.idOf(requestId);
-        return calls.mutate(ResourceServiceGrpc.getRestartResourceMethod(), RestartResourceRequest.newBuilder()
-                .setName(name).setRequestId(id).setValidateOnly(validateOnly).build(), id)
+    Action<Optional<OperationHandle>> restartAction(String name, Consumer<RestartResourceRequest.Builder> settings) {
+        var request = RestartResourceRequest.newBuilder().setName(name);
+        settings.accept(request);
+        var id = Calls.idOf(request.getRequestId());
+        return calls.mutate(ResourceServiceGrpc.getRestartResourceMethod(), request.setRequestId(id).build(), id)
                 .map(answer -> operations.handleIf(answer.hasOperation(), answer.getOperation(), answer.getHeader()));
     }
 

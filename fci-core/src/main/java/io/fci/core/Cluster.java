@@ -58,6 +58,7 @@ import io.fci.core.rules.MembershipRules;
 import io.fci.core.rules.NodeReports;
 import io.fci.core.rules.NodeRules;
 import io.fci.core.rules.NotificationRules;
+import io.fci.core.rules.PlannedLossRules;
 import io.fci.core.rules.ProbeRules;
 import io.fci.core.rules.QuotaRules;
 import io.fci.core.rules.RecoveryRules;
@@ -144,6 +145,7 @@ public final class Cluster {
             ChildRules.settleAgain(placed, turn, command);
             MembershipRules.settle(turn);
             RecoveryRules.rememberLoweredLimit(before, turn);
+            PlannedLossRules.enforce(before, turn, proposal);
             QuotaRules.enforce(before, turn, command);
             IncidentRules.assignEvents(before, turn);
             return accepted(before, turn, command);

@@ -42,6 +42,7 @@ import io.fci.core.state.Interruption;
 import io.fci.core.state.JoinToken;
 import io.fci.core.state.Lack;
 import io.fci.core.state.Life;
+import io.fci.core.state.LocalState;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.MembershipState;
 import io.fci.core.state.Message;
@@ -242,7 +243,7 @@ public final class CoreRandom {
 
     public Proposal proposal() {
         return new Proposal(maybe(() -> new Proposal.Request(text(), text())), text(), command(),
-                maybe(() -> new Proposal.Target(groupName(), maybe(this::text))));
+                maybe(() -> new Proposal.Target(groupName(), maybe(this::text))), discard());
     }
 
     Command command() {
@@ -263,7 +264,8 @@ public final class CoreRandom {
             case 0 -> new Command.ClusterInit(text(),
                     some(() -> new Command.ClusterInit.Member(nodeName(), addresses(), flag())));
             case 1 -> new Command.Barrier();
-            case 22 -> new Command.ActOnResource(groupName(), resourceName(), of(Command.ActOnResource.Act.values()));
+            case 22 ->
+                new Command.ActOnResource(groupName(), resourceName(), of(Command.ActOnResource.Act.values()), flag());
             case 18 -> new Command.TimePassed(new TreeSet<>(some(this::groupName)));
             case 23 -> new Command.Maintain(switch (random.nextInt(3)) {
                 case 0 -> new Command.Maintain.Subject.OfNode(nodeName());
@@ -631,7 +633,7 @@ public final class CoreRandom {
         var engine = flag()
                 ? new Replicated.Postgresql(text(), text(), text(), text(), text(), natural(),
                         new PostgresSettings(labels(), some(this::text),
-                                some(() -> new PostgresSettings.Slot(text(), flag())), natural()),
+                                some(() -> new PostgresSettings.Slot(text(), flag())), natural(), discard()),
                         new Replicated.Tls(text(), flag()))
                 : new Replicated.Driven(process(), some(this::text));
         return new Replicated(engine, new Replicated.Policy(nodeName(),
@@ -654,7 +656,12 @@ public final class CoreRandom {
         return new CopyFacts(maybe(() -> of(FinalPosition.Persistence.values())),
                 new TreeSet<>(some(() -> of(CopyFacts.Fault.values()))), text(),
                 maybe(() -> new FormerData(text(), position(), some(this::position), flag())),
-                new CopyFacts.Settings(natural(), some(this::text)));
+                new CopyFacts.Settings(natural(), some(this::text)),
+                flag() ? LocalState.NONE : new LocalState(flag(), some(this::text), text()));
+    }
+
+    private SortedSet<LocalState.Kind> discard() {
+        return new TreeSet<>(random.nextInt(4) > 0 ? List.of() : some(() -> of(LocalState.Kind.values())));
     }
 
     private Copy copy() {

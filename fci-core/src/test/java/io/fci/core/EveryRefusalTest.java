@@ -42,8 +42,9 @@ class EveryRefusalTest {
 
     @ParameterizedTest
     // What requests cannot even say is refused before it reaches the core; and no command needs an upgraded cluster yet.
+    // WOULD_DISCARD needs running copies; PlannedLossTest provokes it.
     @EnumSource(value = Reason.class, mode = EnumSource.Mode.EXCLUDE, names = {"UNKNOWN_RESOURCE_TYPE",
-            "OPERATION_NOT_FOUND", "UPGRADE_UNFINISHED"})
+            "OPERATION_NOT_FOUND", "UPGRADE_UNFINISHED", "WOULD_DISCARD"})
     void isMet(Reason reason) {
         var proposal = provoke(reason);
         var before = state;
@@ -152,7 +153,7 @@ class EveryRefusalTest {
                 done(new Command.LockResource(SQL, APP, Optional.of(new Command.Terms("", OptionalLong.empty()))));
                 yield of(new Command.TakeOffline(SQL, OptionalLong.empty()));
             }
-            case UNKNOWN_RESOURCE_TYPE, OPERATION_NOT_FOUND, UPGRADE_UNFINISHED ->
+            case UNKNOWN_RESOURCE_TYPE, OPERATION_NOT_FOUND, UPGRADE_UNFINISHED, WOULD_DISCARD ->
                 throw new IllegalArgumentException(reason.name());
         };
     }

@@ -107,7 +107,8 @@ record PlausibleCopies(Random random, State state) {
             case 0, 1, 2 -> new Command.NodeLost(owner.node(), owner.incarnation(), new Evidence.Dead("it crashed"));
             case 3 -> Feature.ROLLING_RESTARTS.isIn(state) && random.nextBoolean()
                     ? new Command.ActOnResource(DATABASE, group.spec().role().orElseThrow().name(),
-                            Command.ActOnResource.Act.RESTART)
+                            Command.ActOnResource.Act.RESTART,
+                            Feature.RESTARTS_IN_PLACE.isIn(state) && random.nextBoolean())
                     : failure(group);
             case 4 -> new Command.RebuildCopy(DATABASE, node);
             case 5 -> CopyStates.keepsLastWrites(state, group)

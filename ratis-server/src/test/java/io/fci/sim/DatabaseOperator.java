@@ -85,7 +85,8 @@ final class DatabaseOperator {
             case 5 -> update(Database.GROUP, databaseSpec());
             case 6 -> update(PROXY, processSpec().withEveryNode(true));
             case 7 -> request(new Command.ActOnResource(Database.GROUP,
-                    groups.get(Database.GROUP).role().orElseThrow().name(), Command.ActOnResource.Act.RESTART));
+                    groups.get(Database.GROUP).role().orElseThrow().name(), Command.ActOnResource.Act.RESTART,
+                    dice.oneIn(2)));
             default -> move(node());
         }
     }

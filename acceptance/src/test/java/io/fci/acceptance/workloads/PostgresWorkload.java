@@ -37,7 +37,7 @@ final class PostgresWorkload extends DatabaseWorkload {
         administrator.create(Map.of(endpoint.group(), """
                 replication: {data_from: n1}
                 resources:
-                  - {id: pg, postgresql: {cluster: %s/main}}
+                  - {id: pg, postgresql: {cluster: %s/main, discard: [unlogged_tables]}}
                   - {id: ip, depends_on: [{any_of: [pg]}], ip_address: {address: %s/24}}
                 """.formatted(version, endpoint.address())));
     }

@@ -1,5 +1,6 @@
 package io.fci.cli.command;
 
+import io.fci.cli.option.DiscardOption;
 import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
@@ -22,6 +23,9 @@ public final class DeleteCommand implements Callable<Integer> {
     @Mixin
     private OperationOptions options;
 
+    @Mixin
+    private DiscardOption discard;
+
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
 
@@ -38,7 +42,7 @@ public final class DeleteCommand implements Callable<Integer> {
             var operation = client.groups()
                     .delete(group, r -> r.setForce(force)
                             .setRequestId(options.requestId())
-                            .setValidateOnly(options.dryRun()))
+                            .addAllDiscard(discard.kinds()).setValidateOnly(options.dryRun()))
                     .map(handle -> options.follow(client, handle, terminal))
                     .orElseGet(this::nothingToDo);
             OperationResult.show(operation, terminal, options.format(), this::sentence);

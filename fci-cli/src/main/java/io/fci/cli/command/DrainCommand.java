@@ -1,5 +1,6 @@
 package io.fci.cli.command;
 
+import io.fci.cli.option.DiscardOption;
 import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
@@ -30,6 +31,9 @@ public final class DrainCommand implements Callable<Integer> {
 
     @Mixin
     private OperationOptions options;
+
+    @Mixin
+    private DiscardOption discard;
 
     @Parameters(paramLabel = "NODE", description = "Node to drain.")
     private String node;
@@ -67,7 +71,7 @@ public final class DrainCommand implements Callable<Integer> {
                     .setForce(force)
                     .setMaxParallel(parallel)
                     .setRequestId(options.requestId())
-                    .setValidateOnly(options.dryRun());
+                    .addAllDiscard(discard.kinds()).setValidateOnly(options.dryRun());
             var handle = whenSafe
                     ? new SafeDrain(client.nodes(), node, terminal).begin(settings,
                             options.dryRun() ? Duration.ZERO : options.safeDrainTimeout())

@@ -1,5 +1,6 @@
 package io.fci.cli.command;
 
+import io.fci.cli.option.DiscardOption;
 import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.DurationText;
 import io.fci.cli.output.ExitCode;
@@ -27,6 +28,9 @@ public final class MoveCommand implements Callable<Integer> {
     @Mixin
     private OperationOptions options;
 
+    @Mixin
+    private DiscardOption discard;
+
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
 
@@ -52,7 +56,7 @@ public final class MoveCommand implements Callable<Integer> {
                                     .setExpectedOwner(from)
                                     .setPreempt(preempt)
                                     .setRequestId(options.requestId())
-                                    .setValidateOnly(options.dryRun()));
+                                    .addAllDiscard(discard.kinds()).setValidateOnly(options.dryRun()));
             var begun = handle.operation();
             if (options.format() == Format.TABLE && !handle.ended()) {
                 terminal.line((options.dryRun() ? "would move " : "move ") + ShortNames.of(group) + "  "

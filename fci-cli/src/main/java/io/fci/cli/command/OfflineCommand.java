@@ -1,5 +1,6 @@
 package io.fci.cli.command;
 
+import io.fci.cli.option.DiscardOption;
 import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
@@ -19,6 +20,9 @@ public final class OfflineCommand implements Callable<Integer> {
     @Mixin
     private OperationOptions options;
 
+    @Mixin
+    private DiscardOption discard;
+
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
 
@@ -30,7 +34,8 @@ public final class OfflineCommand implements Callable<Integer> {
     public Integer call() {
         try (var client = options.open()) {
             var handle = client.groups()
-                    .offline(group, r -> r.setRequestId(options.requestId()).setValidateOnly(options.dryRun()));
+                    .offline(group, r -> r.setRequestId(options.requestId()).addAllDiscard(discard.kinds())
+                            .setValidateOnly(options.dryRun()));
             var ended = options.follow(client, handle, terminal);
             OperationResult.show(ended, terminal, options.format(), () -> sentence(ended));
         }

@@ -1,5 +1,6 @@
 package io.fci.cli.command;
 
+import io.fci.cli.option.DiscardOption;
 import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
@@ -24,6 +25,9 @@ public final class OnlineCommand implements Callable<Integer> {
     @Mixin
     private OperationOptions options;
 
+    @Mixin
+    private DiscardOption discard;
+
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String group;
 
@@ -44,7 +48,7 @@ public final class OnlineCommand implements Callable<Integer> {
             var handle = client.groups()
                     .online(group, r -> r.setNode(node).setAcceptDataLoss(acceptDataLoss)
                             .setRequestId(options.requestId())
-                            .setValidateOnly(options.dryRun()));
+                            .addAllDiscard(discard.kinds()).setValidateOnly(options.dryRun()));
             var ended = options.follow(client, handle, terminal);
             int code = options.waits() ? ShortLived.exit(client.groups().get(group), terminal) : ExitCode.OK.number();
             // Scripts get the operation in either case.

@@ -1,6 +1,7 @@
 package io.fci.cli.command;
 
 import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.DiscardOption;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Terminal;
 import io.fci.client.FciClient;
@@ -41,6 +42,9 @@ public final class RebootCommand implements Callable<Integer> {
     @Mixin
     private ConnectionOptions connection;
 
+    @Mixin
+    private DiscardOption discard;
+
     @Option(names = {"-c", "--comment"}, paramLabel = "TEXT", description = "Reason, shown with the node's status.")
     private String reason = "reboot";
 
@@ -72,7 +76,8 @@ public final class RebootCommand implements Callable<Integer> {
     }
 
     private ExitCode check(Nodes nodes, String node) throws InterruptedException {
-        new SafeDrain(nodes, node, terminal).begin(request -> request.setForReboot(true).setValidateOnly(true),
+        new SafeDrain(nodes, node, terminal).begin(
+                request -> request.setForReboot(true).addAllDiscard(discard.kinds()).setValidateOnly(true),
                 Duration.ZERO);
         terminal.line("The cluster can spare " + node + ". Nothing was changed.");
         return ExitCode.OK;
@@ -108,7 +113,8 @@ public final class RebootCommand implements Callable<Integer> {
         Supplier<Duration> left = () -> Collections.max(List.of(Duration.ZERO,
                 connection.safeDrainTimeout().minusNanos(System.nanoTime() - start)));
         var drain = new SafeDrain(client.nodes(), node, terminal);
-        Consumer<DrainNodeRequest.Builder> settings = request -> request.setReason(reason).setForReboot(true);
+        Consumer<DrainNodeRequest.Builder> settings = request -> request.setReason(reason).setForReboot(true)
+                .addAllDiscard(discard.kinds());
         var operation = drain.begin(settings, left.get());
         while (operation.isPresent()) {
             operation.get().await(left.get());

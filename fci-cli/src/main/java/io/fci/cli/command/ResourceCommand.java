@@ -1,5 +1,6 @@
 package io.fci.cli.command;
 
+import io.fci.cli.option.DiscardOption;
 import io.fci.cli.option.FullNames;
 import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
@@ -28,6 +29,9 @@ public final class ResourceCommand implements Callable<Integer> {
     @Mixin
     private OperationOptions options;
 
+    @Mixin
+    private DiscardOption discard;
+
     /// Both are needed, but not by what is listed below.
     @Parameters(index = "0", arity = "0..1", paramLabel = "ACT", description = "Action: online, offline, restart or fail.")
     private Act act;
@@ -55,7 +59,8 @@ public final class ResourceCommand implements Callable<Integer> {
             var handle = switch (act) {
                 case ONLINE -> resources.bringOnline(name, options.requestId(), options.dryRun());
                 case OFFLINE -> resources.takeOffline(name, options.requestId(), options.dryRun());
-                case RESTART -> resources.restart(name, options.requestId(), options.dryRun());
+                case RESTART -> resources.restart(name, request -> request.setRequestId(options.requestId())
+                        .addAllDiscard(discard.kinds()).setValidateOnly(options.dryRun()));
                 case FAIL -> resources.fail(name, options.requestId(), options.dryRun());
             };
             if (handle.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.fci.cli.command;
 
+import io.fci.cli.option.DiscardOption;
 import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.OperationResult;
@@ -9,6 +10,7 @@ import io.fci.cli.output.Terminal;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `fci restart`.
@@ -23,8 +25,15 @@ public final class RestartCommand implements Callable<Integer> {
     @Mixin
     private OperationOptions options;
 
+    @Mixin
+    private DiscardOption discard;
+
     @Parameters(paramLabel = "GROUP", description = "Name of the group.")
     private String name;
+
+    @Option(names = "--in-place", description = "Restart the primary on its node instead of switching over. Clients"
+            + " wait meanwhile.")
+    private boolean inPlace;
 
     RestartCommand(Terminal terminal) {
         this.terminal = terminal;
@@ -39,8 +48,9 @@ public final class RestartCommand implements Callable<Integer> {
                     .filter(each -> each.hasPostgresql() || each.hasReplicated()).findFirst()
                     .orElseThrow(() -> new IllegalArgumentException("group '" + shown
                             + "' has no replicated data; use 'fci resource restart " + shown + "/RESOURCE'"));
-            var handle = client.resources().restart(group.getName() + "/resources/" + role.getId(), options.requestId(),
-                    options.dryRun());
+            var handle = client.resources().restart(group.getName() + "/resources/" + role.getId(),
+                    request -> request.setRequestId(options.requestId()).setInPlace(inPlace)
+                            .addAllDiscard(discard.kinds()).setValidateOnly(options.dryRun()));
             if (options.dryRun()) {
                 terminal.line("The request is valid. Nothing was changed.");
                 return ExitCode.OK.number();

@@ -2,6 +2,7 @@ package io.fci.cli.command;
 
 import com.google.protobuf.FieldMask;
 import io.fci.cli.file.GroupFile;
+import io.fci.cli.option.DiscardOption;
 import io.fci.cli.option.OperationOptions;
 import io.fci.cli.output.CopyLines;
 import io.fci.cli.output.ExitCode;
@@ -35,6 +36,9 @@ public final class UpdateCommand implements Callable<Integer> {
     @Mixin
     private OperationOptions options;
 
+    @Mixin
+    private DiscardOption discard;
+
     @Option(names = {"-f",
             "--file"}, required = true, paramLabel = "FILE", description = "Group definition in YAML or JSON.")
     private Path file;
@@ -58,7 +62,7 @@ public final class UpdateCommand implements Callable<Integer> {
         try (var client = options.open()) {
             var whole = GroupSecrets.restored(wanted, client.groups()::get);
             var committed = client.groups().update(whole, r -> r.setRequestId(options.requestId())
-                    .setValidateOnly(options.dryRun())
+                    .addAllDiscard(discard.kinds()).setValidateOnly(options.dryRun())
                     // All of both, also where the file has no labels any more.
                     .setUpdateMask(FieldMask.newBuilder().addPaths("spec").addPaths("labels"))
                     .setAllowDisruption(allowDisruption)

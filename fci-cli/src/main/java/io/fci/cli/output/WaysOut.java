@@ -3,6 +3,7 @@ package io.fci.cli.output;
 import io.fci.client.FciException;
 import io.fci.client.OperationFailedException;
 import io.fci.client.WaitTimedOutException;
+import io.fci.v1.ErrorReason;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,6 +25,9 @@ public final class WaysOut {
         var options = allowing(refusal).filter(option -> command.findOption(option) != null)
                 .collect(Collectors.joining(" or "));
         var way = options.isEmpty() ? before(refusal, command.name()) : options;
+        if (refusal.reason() == ErrorReason.ERROR_REASON_WOULD_DISCARD && command.findOption("--discard") != null) {
+            return filled(" (this once: --discard {discard})", refusal.metadata());
+        }
         return way.isEmpty() ? "" : " (" + way + ")";
     }
 

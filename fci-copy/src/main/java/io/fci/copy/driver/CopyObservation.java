@@ -9,6 +9,7 @@ import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.FormerData;
+import io.fci.core.state.LocalState;
 import io.fci.core.state.Names;
 import io.fci.core.wording.CredentialText;
 import java.nio.file.Path;
@@ -43,6 +44,7 @@ public final class CopyObservation {
     public volatile List<Path> volumes = List.of();
     public OptionalLong replayLag = OptionalLong.empty();
     public CopyFacts.Settings settings = CopyFacts.Settings.NONE;
+    public LocalState local = LocalState.NONE;
     /// Written by the probe's thread. A server that makes no progress meanwhile is not damaged.
     public volatile boolean volumeStalled;
     /// Becomes known together with the new run of a demotion, so that the log cannot choose a successor without it.
@@ -98,7 +100,7 @@ public final class CopyObservation {
                 new CopyReport.Details(port, backlogBytes, commitsWait, configuration, shortened(note), catchingUp, end,
                         CopyReport.Volume.WORKS, new CopyFacts(persistence, faults,
                                 shortened(masked(remarks), CopyFacts.MAX_REMARKS), former.filter(_ -> dataId.isEmpty()),
-                                settings)),
+                                settings, local)),
                 primary, saving, replayLag);
     }
 

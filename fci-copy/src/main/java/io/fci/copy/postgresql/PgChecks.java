@@ -65,23 +65,7 @@ public final class PgChecks {
     /// Those that have pages, and that a start without FCI would keep. A table's initial fork is empty, unlike an
     /// index's.
     private static int unloggedTables(PgLayout layout) throws IOException, InterruptedException {
-        int count = 0;
-        if (layout.shutdownCheckpoint().isPresent()) {
-            var databases = new ArrayList<>(PgData.list(layout.data().resolve("base")));
-            for (var volume : PgVolume.of(layout.data()).values()) {
-                databases.addAll(volume.isWal() ? List.of() : PgData.list(volume.directory().resolve(volume.name())));
-            }
-            for (var database : databases) {
-                for (var file : Files.isDirectory(database) ? PgData.list(database) : List.<Path>of()) {
-                    var name = file.getFileName().toString();
-                    if (name.endsWith("_init") && Files.size(file) == 0
-                            && file.resolveSibling(name.replace("_init", "")).toFile().length() > 0) {
-                        count++;
-                    }
-                }
-            }
-        }
-        return count;
+        return layout.shutdownCheckpoint().isPresent() ? new UnloggedTables(layout).count() : 0;
     }
 
     static void requireNoUnloggedRows(PgLayout layout) throws CopyFailure, IOException, InterruptedException {

@@ -25,6 +25,11 @@ final class PgHealth {
     private static final String READ_ONLY = "default_transaction_read_only";
     /// It forces a commit record and a flush, without a table.
     static final String COMMIT = "select pg_logical_emit_message(true, 'fci', '')";
+    /// As the server parses them, without comments and FCI's own rules, and with included files.
+    private static final String ACCESS_RULES = "select type, database, user_name, address, netmask, auth_method, options"
+            + " from pg_hba_file_rules where user_name is distinct from '{" + PgPrimaryAccess.ROLE + "}'"
+            + " and (type, database, auth_method) is distinct from ('local', '{postgres}'::text[], 'peer');"
+            + " select map_name, sys_name, pg_username from pg_ident_file_mappings";
 
     private final PgLayout layout;
     private final PgServer server;
@@ -34,6 +39,7 @@ final class PgHealth {
     private volatile Optional<CopyGoal.Lead> primary = Optional.empty();
     private volatile Findings findings = new Findings();
     private volatile String configuration = "";
+    private volatile String accessRules = "";
     private volatile PostgresGoal goal;
     private final AtomicLong commits = new AtomicLong();
     private int archiveFailures;
@@ -84,6 +90,7 @@ final class PgHealth {
         seen.faults.addAll(found.faults);
         seen.remarks = String.join("; ", found.remarks);
         seen.configuration = configuration;
+        seen.local = seen.local.withAccessRules(accessRules);
         seen.note = seen.note.isEmpty() ? String.join("; ", found.notes) : seen.note;
     }
 
@@ -212,6 +219,7 @@ final class PgHealth {
         }
         driver.settings.readPendingRestart(session);
         driver.settings.reload(goal, server);
+        accessRules = Integer.toHexString(session.query(ACCESS_RULES).toString().hashCode());
     }
 
     private void inspectSlots(PgSession session, boolean primary, Findings found) throws IOException {

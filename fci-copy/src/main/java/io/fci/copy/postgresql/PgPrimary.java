@@ -7,8 +7,10 @@ import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.FinalPosition;
+import io.fci.core.state.LocalState;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -32,6 +34,8 @@ final class PgPrimary implements PgStage {
             + COMMITS_WAIT
             + ", (select min(backend_xid::text) from pg_stat_get_activity(null) where wait_event = 'SyncRep'), "
             + PgCommitTracker.COLUMNS
+            + ", (select string_agg(slot_name, ' ' order by slot_name) from pg_replication_slots"
+            + " where slot_type = 'logical' and not temporary and wal_status <> 'lost')"
             + "; select application_name, flush_lsn - '0/0', coalesce(replay_lsn - '0/0', 0) from pg_stat_replication"
             + " where usename = '" + PgPrimaryAccess.ROLE
             + "' and state in ('catchup', 'streaming') and flush_lsn is not null";
@@ -45,6 +49,7 @@ final class PgPrimary implements PgStage {
     private Optional<BackgroundJob<Boolean>> firstCheckpoint = Optional.empty();
     private final PgReplayWaits replayWaits = new PgReplayWaits();
     private final PgCommitTracker commits;
+    private final UnloggedTableWatch unlogged;
     private long changedAt;
     private OptionalLong asynchronousTerm;
 
@@ -57,6 +62,7 @@ final class PgPrimary implements PgStage {
         this.set = new PgWaitSet(driver);
         this.asynchronousTerm = termIfAsynchronous(first);
         driver.beginChecks();
+        this.unlogged = new UnloggedTableWatch(driver.layout, driver.wake);
     }
 
     private static OptionalLong termIfAsynchronous(CopyGoal.Lead lead) {
@@ -94,7 +100,7 @@ final class PgPrimary implements PgStage {
         long before = set.version();
         boolean inForce = set.apply(lead.get().set(), now);
         changedAt = set.version() != before ? now : changedAt;
-        observe(lead.get(), now);
+        observe(lead.get(), goal.postgres().settings().slotNames(), now);
         if (firstCheckpoint.isEmpty() && set.isAcknowledged()) {
             // Until its first checkpoint, which the server spreads over minutes, this copy could not be rewound.
             firstCheckpoint = Optional.of(inBackground("checkpoint"));
@@ -105,7 +111,8 @@ final class PgPrimary implements PgStage {
         return inForce ? CopyDriver.BUSY_MILLIS : CopyDriver.URGENT_MILLIS;
     }
 
-    private void observe(CopyGoal.Lead lead, long now) throws IOException, InterruptedException {
+    private void observe(CopyGoal.Lead lead, List<String> declaredSlots, long now)
+            throws IOException, InterruptedException {
         var rows = driver.server().session().query(STATUS);
         set.verify(rows.getFirst(), now);
         var followers = new TreeMap<String, CopyStatus.Follower>();
@@ -114,6 +121,10 @@ final class PgPrimary implements PgStage {
         driver.seen.position = new CopyPosition(lead.term(), Long.parseLong(rows.getFirst().get(3)));
         driver.seen.commitsWait = rows.getFirst().get(4).equals("t");
         driver.seen.note = "";
+        driver.seen.local = driver.seen.local.withUnloggedTables(unlogged.found())
+                .withLogicalSlots(Stream.of(rows.getFirst().get(8).split(" "))
+                        .filter(slot -> !slot.isEmpty() && !declaredSlots.contains(slot)).limit(LocalState.MAX_SLOTS)
+                        .toList());
         var members = lead.set().dataIds().stream()
                 .map(id -> followers.getOrDefault(id, new CopyStatus.Follower(0, 0))).toList();
         replayWaits.observe(rows.getFirst().get(5), driver.seen.position.offset(), members, now);
@@ -167,6 +178,8 @@ final class PgPrimary implements PgStage {
     @Override
     public void leave() throws InterruptedException {
         set.cancel();
+        unlogged.cancel();
+        driver.seen.local = driver.seen.local.withUnloggedTables(false);
         for (var job : Stream.concat(firstCheckpoint.stream(), checkpoint.stream()).toList()) {
             job.cancel();
         }

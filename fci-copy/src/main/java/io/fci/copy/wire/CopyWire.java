@@ -8,6 +8,7 @@ import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.FormerData;
+import io.fci.core.state.LocalState;
 import io.fci.core.state.Replication;
 import java.io.EOFException;
 import java.io.IOException;
@@ -150,6 +151,8 @@ public final class CopyWire {
         facts.persistence().ifPresent(persistence -> out.put("stores", persistence.name()));
         facts.faults().forEach(fault -> out.put("fault", fault.name()));
         out.putIfSet("generation", facts.settings().generation()).putAll("pending", facts.settings().pendingRestart());
+        out.putIfSet("unlogged", facts.local().unloggedTables()).putAll("local_slot", facts.local().logicalSlots())
+                .put("access_rules", facts.local().accessRules());
         if (!facts.remarks().isEmpty()) {
             out.put("remarks", facts.remarks());
         }
@@ -161,7 +164,8 @@ public final class CopyWire {
                 Stream.of(CopyFacts.Fault.values()).filter(fault -> in.all("fault").contains(fault.name()))
                         .collect(Collectors.toCollection(TreeSet::new)),
                 in.text("remarks"), former(in),
-                new CopyFacts.Settings(in.optionalNumber("generation").orElse(0), in.all("pending")));
+                new CopyFacts.Settings(in.optionalNumber("generation").orElse(0), in.all("pending")),
+                new LocalState(in.flag("unlogged"), in.all("local_slot"), in.text("access_rules")));
     }
 
     private static void encode(FormerData data, WireFields out) {

@@ -16,6 +16,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Lack;
 import io.fci.core.state.LegacyText;
+import io.fci.core.state.LocalState;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.Message;
 import io.fci.core.state.Node;
@@ -101,10 +102,10 @@ public sealed interface Command {
 
         @Override
         public Optional<Feature> needs() {
-            if (!adoption.equals(AdoptionTerms.LOSSLESS)) {
-                return Optional.of(Feature.CHECKED_ADOPTIONS);
-            }
-            return spec.needs().or(() -> lacks.isEmpty() ? Optional.empty() : Optional.of(Feature.LACKS));
+            var ofContent = spec.needs().or(() -> lacks.isEmpty() ? Optional.empty() : Optional.of(Feature.LACKS));
+            var ofAdoption = Optional.of(Feature.CHECKED_ADOPTIONS)
+                    .filter(_ -> !adoption.equals(AdoptionTerms.LOSSLESS));
+            return Stream.concat(ofAdoption.stream(), ofContent.stream()).max(Comparator.comparingInt(Feature::level));
         }
     }
 
@@ -219,7 +220,18 @@ if (otherMachine || teardown.filter(done -> done.reason() != LossReason.UNKNOWN)
     record ReportGuard(NodeName node, String guardUuid, Optional<String> quiet) implements Command {}
 
     /// Something is done to one resource of a group that is wanted online; the group goes nowhere because of it.
-    record ActOnResource(GroupName group, ResourceName resource, Act act) implements Command {
+    ///
+    /// @param inPlace the restart of replicated data keeps the primary on its node
+    record ActOnResource(GroupName group, ResourceName resource, Act act, boolean inPlace) implements Command {
+        public ActOnResource(GroupName group, ResourceName resource, Act act) {
+            this(group, resource, act, false);
+        }
+
+        @Override
+        public Optional<Feature> needs() {
+            return Optional.of(Feature.RESTARTS_IN_PLACE).filter(_ -> inPlace);
+        }
+
         public enum Act {
             /// Stopped, with what needs it, and kept so until it or the group is brought online.
             OFFLINE,
@@ -653,6 +665,9 @@ if (evidence instanceof Evidence.Dead dead && (dead.reason() != LossReason.UNKNO
 
         @Override
         public Optional<Feature> needs() {
+            if (!report.details().facts().local().equals(LocalState.NONE)) {
+                return Optional.of(Feature.PLANNED_LOSSES);
+            }
             if (!report.details().facts().equals(CopyFacts.NONE)) {
                 return report.details().facts().faults().stream().map(CopyFacts.Fault::needs)
                         .max(Comparator.comparingInt(Feature::level)).or(() -> Optional.of(Feature.COPY_FACTS));

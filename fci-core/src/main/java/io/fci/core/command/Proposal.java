@@ -2,9 +2,12 @@ package io.fci.core.command;
 
 import io.fci.core.state.Feature;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.LocalState;
+import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.stream.Stream;
 
 /// A command with who asks for it.
@@ -12,8 +15,18 @@ import java.util.stream.Stream;
 /// @param request set by clients, so that a retried request gets its first answer
 /// @param principal who asks; empty: the cluster itself
 /// @param target refuses the command if another group has taken the name
-public record Proposal(Optional<Request> request, String principal, Command command, Optional<Target> target) {
+/// @param discard the losses that the caller accepts
+public record Proposal(Optional<Request> request, String principal, Command command, Optional<Target> target,
+        SortedSet<LocalState.Kind> discard) {
     private static final String FOUNDING_REQUEST = "founding feature level";
+
+    public Proposal {
+        discard = Sorted.copyOf(discard);
+    }
+
+    public Proposal(Optional<Request> request, String principal, Command command, Optional<Target> target) {
+        this(request, principal, command, target, Sorted.emptySet());
+    }
 
     public Proposal(Optional<Request> request, String principal, Command command) {
         this(request, principal, command, Optional.empty());
@@ -27,7 +40,8 @@ public record Proposal(Optional<Request> request, String principal, Command comm
 
     /// Like [Command#needs], for the whole proposal.
     public Optional<Feature> needs() {
-        return Stream.concat(command.needs().stream(), target.map(_ -> Feature.UID_PRECONDITIONS).stream())
+        return Stream.of(command.needs(), target.map(_ -> Feature.UID_PRECONDITIONS),
+                Optional.of(Feature.PLANNED_LOSSES).filter(_ -> !discard.isEmpty())).flatMap(Optional::stream)
                 .max(Comparator.comparingInt(Feature::level));
     }
 

@@ -23,7 +23,9 @@ public record Refusal(Reason reason, String message, SortedMap<String, String> f
         NOT_INITIALIZED, FENCING_UNAVAILABLE, NODE_NOT_DOWN, LOCKED, WOULD_LOSE_QUORUM, UPGRADE_UNFINISHED,
         USER_NOT_FOUND, USER_EXISTS, NOTIFICATION_TARGET_NOT_FOUND, NODE_NAME_IN_USE,
         /// A safe drain has to wait.
-        NODE_NEEDED
+        NODE_NEEDED,
+        /// A planned change would lose what replication does not carry.
+        WOULD_DISCARD
     }
 
     /// @param facts name, value, name, value, ...

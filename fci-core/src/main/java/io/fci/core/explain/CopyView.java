@@ -18,6 +18,8 @@ import io.fci.core.status.CopySettings;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.Overlooked;
+import io.fci.core.status.PlannedLosses;
+import io.fci.core.status.PlannedLosses.Loss;
 import io.fci.core.status.Times;
 import io.fci.core.wording.Wording;
 import java.util.List;
@@ -76,6 +78,9 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                         .map(_ -> "it has not loaded the group's settings yet"),
                 Optional.of(CopySettings.pendingRestart(state, group, node)).filter(names -> !names.isEmpty())
                         .map(names -> "restart pending for " + String.join(", ", names)),
+                Optional.of(owns ? PlannedLosses.ofSwitchover(state, group, Optional.empty()) : List.<Loss>of())
+                        .filter(losses -> !losses.isEmpty()).map(losses -> "a planned switchover would "
+                                + Wording.of(MessageCode.CLAUSES.join(losses.stream().map(Loss::what).toList()))),
                 ignoredFields(group).filter(_ -> owns),
                 copy.reason().filter(why -> !why.is(MessageCode.COPY_ASYNCHRONOUS)).map(why -> "dropped because "
                         + Wording.of(why)),

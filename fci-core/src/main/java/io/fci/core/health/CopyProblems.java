@@ -7,6 +7,7 @@ import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyFaults;
+import io.fci.core.status.PlannedLosses;
 import io.fci.core.wording.Wording;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,11 @@ final class CopyProblems {
         var problems = new ArrayList<Problem>();
         for (var node : group.replication().copies().keySet()) {
             CopyFaults.current(state, group, node).ifPresent(report -> add(problems, group, node, report));
+        }
+        for (var node : PlannedLosses.withOtherRules(state, group)) {
+            problems.add(new Problem(ProblemCode.ACCESS_RULES_DIFFER, Problem.Subject.of(group.name()), Problem.UNKNOWN,
+                    "the copy of " + group.name() + " on " + node + " has other access rules than the primary",
+                    "make pg_hba.conf and pg_ident.conf equal, or add access_rules to 'discard' in the definition"));
         }
         return problems;
     }

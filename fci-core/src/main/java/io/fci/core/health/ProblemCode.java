@@ -79,6 +79,9 @@ public enum ProblemCode {
     SLOT_LOST(Severity.CRITICAL),
     /// A failover to a standby would lose a declared replication slot.
     SLOT_NOT_READY(Severity.WARNING),
+    /// A standby has other [access rules](postgresql.md#planned-changes) than the primary, so a failover to it would
+    /// admit other clients.
+    ACCESS_RULES_DIFFER(Severity.WARNING),
     /// A copy runs with other values than the group's [settings](postgresql.md#settings).
     SETTINGS_NOT_APPLIED(Severity.WARNING),
     /// The primary has an unreadable file or no free WAL sender, so a lost copy could not be replaced.

@@ -13,6 +13,7 @@ import io.fci.core.state.RequirementResult;
 import io.fci.core.state.State;
 import io.fci.core.status.GroupStates;
 import io.fci.core.status.GroupStates.GroupState;
+import io.fci.core.status.PlannedLosses;
 import java.util.Optional;
 
 /// Where a group would go back to by itself, and when. Only to a node that came back after the group had come to where it is: a group
@@ -45,6 +46,7 @@ public final class Failbacks {
                 .map(Verdict::node)
                 .filter(node -> PreferenceRanking.isNoWorse(state, group, node))
                 .findFirst()
+                .filter(node -> PlannedLosses.ofSwitchover(state, group, Optional.of(node)).isEmpty())
                 .map(state.nodes()::get)
                 .filter(node -> backSince(node, group) > group.history().settled().orElse(owned.epoch()))
                 .map(node -> back(node, group, failback.stableMillis()))

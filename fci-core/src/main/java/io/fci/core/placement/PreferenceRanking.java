@@ -9,6 +9,7 @@ import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.RequirementResult;
 import io.fci.core.state.State;
+import io.fci.core.status.PlannedLosses;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +63,7 @@ public final class PreferenceRanking {
                 .filter(node -> ownerChanged || Failbacks.backSince(state.nodes().get(node), group) > settled
                         || results(state, group, node)
                                 .anyMatch(result -> result.passing() && result.revision() > settled))
+                .filter(node -> PlannedLosses.ofSwitchover(state, group, Optional.of(node)).isEmpty())
                 .map(node -> new Move(node, Math.max(stableAt(state, group, node),
                         Switchover.retryAt(state, group, last -> last.cause() == Operation.Cause.REQUIREMENT_FAILED))));
     }

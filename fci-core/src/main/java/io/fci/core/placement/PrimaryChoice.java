@@ -1,10 +1,16 @@
 package io.fci.core.placement;
 
+import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
+import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Operation;
+import io.fci.core.state.Replicated;
+import io.fci.core.state.RequirementState;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import java.util.Comparator;
@@ -64,7 +70,7 @@ public final class PrimaryChoice {
     /// Whether waiting longer would not change the choice.
     public static boolean areComplete(State state, Group group) {
         var candidates = candidates(state, group);
-        if (candidates.isEmpty() || hasPrimary(state, group)
+        if (candidates.isEmpty() || hasPrimary(state, group) || awaitsLastPrimary(state, group)
                 || candidates.stream().anyMatch(node -> CopyStates.offer(state, group, node).isEmpty())) {
             return false;
         }
@@ -78,6 +84,26 @@ public final class PrimaryChoice {
                 CopyStates.minCopies(state, group));
     }
 
+    /// A planned start on the last primary's node keeps that host's slots and access rules, so it waits for that copy
+    /// for as long as it is starting.
+    public static boolean awaitsLastPrimary(State state, Group group) {
+        var target = group.deferredStart().flatMap(RequirementState.DeferredStart::target);
+        if (!Feature.RESTARTS_IN_PLACE.isIn(state) || target.isEmpty() || !target.equals(group.lastOwner())) {
+            return false;
+        }
+        boolean planned = group.replication().restartsInPlace()
+                || (group.spec().replicated().orElseThrow().engine() instanceof Replicated.Postgresql
+                        && state.operation(group.operation().orElse(-1)).filter(operation -> operation.isRunning()
+                                && operation.kind() == Operation.Kind.ONLINE
+                                && operation.cause() == Operation.Cause.REQUESTED).isPresent());
+        return planned && state.node(target.get()).filter(Node::reports).isPresent()
+                && ChildGroups.on(state, group, target.get())
+                        .filter(child -> ChildGroups.isExpected(state, child) && CopyStates.failure(child).isEmpty()
+                                && (CopyStates.offer(state, group, target.get()).isEmpty()
+                                        || RollingUpdate.isOutdated(group, child)))
+                        .isPresent();
+    }
+
     private static boolean hasPrimary(State state, Group group) {
         return state.nodes().values().stream()
                 .anyMatch(
@@ -87,7 +113,7 @@ public final class PrimaryChoice {
     /// @param since cluster time at which the wait began
     static long deadline(State state, Group group, long since) {
         var members = MemberOffers.of(state, group);
-        if (winner(state, group).filter(members::allowPromotionOf).isEmpty()) {
+        if (winner(state, group).filter(members::allowPromotionOf).isEmpty() || awaitsLastPrimary(state, group)) {
             return since + START_WAIT_MILLIS;
         }
         if (!members.silent().isEmpty()) {

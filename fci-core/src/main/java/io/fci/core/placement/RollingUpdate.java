@@ -37,7 +37,7 @@ public final class RollingUpdate {
         var node = ChildGroups.nodeOf(child);
         var replication = parent.replication();
         var restart = replication.restart()
-                .filter(round -> round == Replication.Restart.ALL_COPIES
+                .filter(round -> round != Replication.Restart.STANDBYS_AGAIN
                         || parent.owner().filter(owner -> !owner.node().equals(node)).isPresent())
                 .map(round -> replication.rollout().orElse(0) + "-" + round);
         return ChildGroups.spec(parent.spec(), node, restart.or(() -> ChildGroups.lastRestart(child)));
@@ -169,6 +169,9 @@ public final class RollingUpdate {
 
     /// Where a dependant can go while the child restarts.
     public static Optional<NodeName> target(State state, Group dependant) {
+        if (dependant.replication().restartsInPlace()) {
+            return dependant.owner().map(Ownership.Owned::node);
+        }
         return Placement
                 .best(state, dependant.name(), dependant.spec(), List.of(dependant.owner().orElseThrow().node()))
                 .filter(_ -> dependant.spec().startsByItself() && RequirementResults.hold(state, dependant).isEmpty()

@@ -121,10 +121,11 @@ public final class Switchover {
     }
 
     /// Whether a copy must keep running: a former primary until the log knows of its demotion, and an asynchronous copy
-    /// with data until a successor is chosen.
+    /// with data until a successor is chosen. A persistent one that restarts in place is itself that successor.
     public static boolean needsCopy(State state, Group group, Node node) {
+        boolean inPlace = group.replication().restartsInPlace() && group.lastOwner().equals(Optional.of(node.name()));
         return (node.reports() && CopyStates.undemoted(state, group).equals(Optional.of(node.name())))
-                || (group.deferredStart().isPresent() && !Shutdown.isMarked(state, node)
+                || (group.deferredStart().isPresent() && !inPlace && !Shutdown.isMarked(state, node)
                         && ((required(state, group).isPresent() && former(group).equals(Optional.of(node.name())))
                                 || (CopyStates.keepsLastWrites(state, group)
                                         && CopyStates.isCurrentStandby(state, group, node.name()))));

@@ -225,7 +225,7 @@ public final class CopySupervisor {
                         Feature.COPY_FACTS.isIn(state)
                                 ? facts(group,
                                         settled.map(CopyReport.Details::facts)
-                                                .filter(last -> last.settings().equals(details.facts().settings()))
+                                                .filter(last -> !details.facts().storableIn(state).areUrgentAfter(last))
                                                 .orElse(details.facts()))
                                         .storableIn(state)
                                 : CopyFacts.NONE));

@@ -52,6 +52,10 @@ public final class ChildCommands {
     }
 
     private static void checkAction(State state, Group group, Command.ActOnResource c) {
+        if (c.inPlace() && !RollingRestarts.isRequest(state, c)) {
+            throw Refused.because(INVALID_FIELD, "in_place is only for the restart of a group's replicated resource",
+                    "field", "in_place");
+        }
         boolean restart = c.act() == Command.ActOnResource.Act.RESTART || c.act() == Command.ActOnResource.Act.FAIL;
         if (group.name().isChild() && restart) {
             HoldRules.requireUnlocked(state.group(group.name().root()).orElseThrow());
@@ -100,7 +104,7 @@ public final class ChildCommands {
 
     public static void act(Turn turn, Command.ActOnResource c) {
         if (RollingRestarts.isRequest(turn.state(), c)) {
-            RollingRestarts.begin(turn, turn.group(c.group()));
+            RollingRestarts.begin(turn, turn.group(c.group()), c.inPlace());
             return;
         }
         turn.state().group(c.group()).filter(group -> group.name().isChild()

@@ -19,6 +19,7 @@ import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
 import io.fci.core.state.FormerData;
 import io.fci.core.state.Group;
+import io.fci.core.state.LocalState;
 import io.fci.core.state.Message;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
@@ -109,8 +110,10 @@ public final class CopyRules {
 
     private static boolean isTooLarge(CopyFacts facts) {
         var pending = facts.settings().pendingRestart();
-        return pending.size() > CopyFacts.Settings.MAX_NAMES
-                || pending.stream().anyMatch(name -> name.length() > CopyReport.MAX_TEXT)
+        var slots = facts.local().logicalSlots();
+        return slots.size() > LocalState.MAX_SLOTS || facts.local().accessRules().length() > CopyReport.MAX_TEXT
+                || pending.size() > CopyFacts.Settings.MAX_NAMES
+                || Stream.concat(pending.stream(), slots.stream()).anyMatch(name -> name.length() > CopyReport.MAX_TEXT)
                 || facts.remarks().length() > CopyFacts.MAX_REMARKS || facts.former().filter(
                         data -> data.lineage().length() > CopyReport.MAX_TEXT
                                 || data.forks().size() > FormerData.MAX_FORKS)

@@ -70,7 +70,7 @@ final class DeferredStarts {
                     .ifPresent(missed -> passOver(turn, group, missed, winner.get()));
             Assignment.assign(turn, group, Assignment.fresh(turn, group), winner.get());
         } else if (late || (winner.isEmpty() && CopyEligibility.starting(state, group).isEmpty()
-                && !hasCopyToStart(state, group))) {
+                && !hasCopyToStart(state, group) && !PrimaryChoice.awaitsLastPrimary(state, group))) {
             Assignment.block(turn, group);
         } else if (!waiting(turn, group, start).equals(group)) {
             turn.put(waiting(turn, group, start));

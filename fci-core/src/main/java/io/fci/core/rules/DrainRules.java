@@ -32,6 +32,7 @@ import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.PauseState;
 import io.fci.core.state.PauseState.Paused;
 import io.fci.core.state.Sorted;
+import io.fci.core.status.PlannedLosses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -188,7 +189,8 @@ public final class DrainRules {
                 || owned.node().equals(home)
                 || !(owned.intent() instanceof Intent.Run)
                 || Operations.running(turn, group).filter(o -> o.cause() == Cause.REQUESTED).isPresent()
-                || !Placement.eligible(turn.state(), group.name(), group.spec(), home)) {
+                || !Placement.eligible(turn.state(), group.name(), group.spec(), home)
+                || !PlannedLosses.ofSwitchover(turn.state(), group, Optional.of(home)).isEmpty()) {
             return;
         }
         Moves.leave(turn, group, owned, Optional.of(home), Kind.FAILBACK, Cause.FAILBACK,

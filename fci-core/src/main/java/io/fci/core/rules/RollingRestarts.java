@@ -28,7 +28,7 @@ final class RollingRestarts {
                         .filter(role -> role.name().equals(c.resource())).isPresent();
     }
 
-    static void begin(Turn turn, Group parent) {
+    static void begin(Turn turn, Group parent, boolean inPlace) {
         var state = turn.state();
         var name = parent.name();
         HoldRules.requireUnlocked(parent);
@@ -41,16 +41,22 @@ final class RollingRestarts {
                             + " see 'fci status " + name + "'",
                     "group", name.value());
         }
-        if (isIndispensable(state, parent, parent.owner().orElseThrow().node())) {
+        var primary = parent.owner().orElseThrow().node();
+        if (inPlace && !parent.replication().copy(primary).isPersistent()) {
+            throw Refused.because(Refusal.Reason.WOULD_DISRUPT, "the primary of group '" + name
+                    + "' has no persistence, so it would lose its data; restart the group with a switchover", "group",
+                    name.value());
+        }
+        var restarting = parent.withReplication(parent.replication()
+                .withRestart(Optional.of(inPlace ? Replication.Restart.IN_PLACE : Replication.Restart.ALL_COPIES)));
+        if (isIndispensable(state, restarting, primary)) {
             throw Refused
                     .because(Refusal.Reason.WOULD_DISRUPT,
                             "group '" + name + "' cannot switch over or spare a copy now; see 'fci explain " + name
                                     + "', or accept an outage with 'fci offline' and 'fci online'",
                             "group", name.value());
         }
-        RolloutRules.begin(turn,
-                parent.withReplication(parent.replication().withRestart(Optional.of(Replication.Restart.ALL_COPIES))),
-                Operation.Cause.REQUESTED, MessageCode.ROLLING_RESTART.of(name));
+        RolloutRules.begin(turn, restarting, Operation.Cause.REQUESTED, MessageCode.ROLLING_RESTART.of(name));
     }
 
     private static boolean isRebuilding(State state, Group parent, NodeName node) {
@@ -61,6 +67,10 @@ final class RollingRestarts {
     /// Whether clients would wait for the restart of the node's copy.
     static boolean isIndispensable(State state, Group parent, NodeName node) {
         var owner = parent.owner().map(Ownership.Owned::node);
+        if (parent.replication().restartsInPlace() && parent.lastOwner().equals(Optional.of(node))) {
+            // The request has accepted that outage.
+            return false;
+        }
         if (owner.equals(Optional.of(node)) && RollingUpdate.target(state, parent).isEmpty()) {
             return true;
         }
@@ -73,7 +83,7 @@ final class RollingRestarts {
     /// @return false if no standby needs one
     static boolean beginSecondRound(Turn turn, Group parent) {
         var replication = parent.replication();
-        boolean needed = replication.restart().equals(Optional.of(Replication.Restart.ALL_COPIES))
+        boolean needed = replication.restart().filter(round -> round != Replication.Restart.STANDBYS_AGAIN).isPresent()
                 && replication.copies().keySet().stream()
                         .anyMatch(node -> CopyStates.isCurrentStandby(turn.state(), parent, node)
                                 && !CopySettings.pendingRestart(turn.state(), parent, node).isEmpty());

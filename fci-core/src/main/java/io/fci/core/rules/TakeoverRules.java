@@ -226,6 +226,10 @@ public final class TakeoverRules {
             case Next.Assign _ when free.outsideServiceBlock().isPresent()
                     || RequirementResults.awaitsOperator(turn.state(), group) ->
                 Assignment.block(turn, free);
+            // Its copy is restarting, and so is not eligible yet.
+            case Next.Assign(var target, var _) when group.replication().restartsInPlace() && target.isPresent()
+                    && target.equals(group.lastOwner()) ->
+                DeferredStarts.deferForOffers(turn, free, target);
             case Next.Assign(var target, var avoid) -> {
                 var fallback = RequirementResults.fallback(turn.state(), group);
                 var wanted = target.filter(t -> fallback.equals(target)

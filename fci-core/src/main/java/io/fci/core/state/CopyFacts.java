@@ -12,7 +12,7 @@ import java.util.TreeSet;
 /// @param former present while a copy without a data ID holds the data of another group
 /// @param settings of a running PostgreSQL server
 public record CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedSet<Fault> faults, String remarks,
-        Optional<FormerData> former, Settings settings) {
+        Optional<FormerData> former, Settings settings, LocalState local) {
     public static final CopyFacts NONE = new CopyFacts(Optional.empty(), Sorted.emptySet(), "", Optional.empty());
     public static final int MAX_REMARKS = 1_000;
 
@@ -22,7 +22,7 @@ public record CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedS
 
     public CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedSet<Fault> faults, String remarks,
             Optional<FormerData> former) {
-        this(persistence, faults, remarks, former, Settings.NONE);
+        this(persistence, faults, remarks, former, Settings.NONE, LocalState.NONE);
     }
 
     /// @param generation of the definition whose [PostgresSettings] it has loaded or rejected; 0 if that has none
@@ -79,14 +79,21 @@ public record CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedS
         return has(Fault.REFUSES_FCI) || has(Fault.DATA_UNREADABLE);
     }
 
-    /// Without the faults that the state's feature level cannot store.
+    /// Without what the state's feature level cannot store.
     public CopyFacts storableIn(State state) {
         return new CopyFacts(persistence,
                 new TreeSet<>(faults.stream().filter(fault -> fault.needs().isIn(state)).toList()), remarks, former,
-                settings);
+                settings, Feature.PLANNED_LOSSES.isIn(state) ? local : LocalState.NONE);
+    }
+
+    /// Whether the log needs these facts at once, because commands depend on what has changed. That unlogged tables
+    /// are empty can wait, since they may be filled and emptied all the time.
+    public boolean areUrgentAfter(CopyFacts last) {
+        return !settings.equals(last.settings)
+                || !local.withUnloggedTables(local.unloggedTables() || last.local.unloggedTables()).equals(last.local);
     }
 
     public CopyFacts withPersistence(Optional<FinalPosition.Persistence> next) {
-        return new CopyFacts(next, faults, remarks, former, settings);
+        return new CopyFacts(next, faults, remarks, former, settings, local);
     }
 }

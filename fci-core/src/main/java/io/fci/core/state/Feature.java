@@ -204,7 +204,11 @@ public enum Feature {
     /// The outage of a move begins with its owner's last heartbeat, if the owner had crashed before the move.
     OUTAGES_BEFORE_A_MOVE(5),
     /// The log records [Replication#acknowledged], and a copy may report that its primary lacks acknowledged commits.
-    ACKNOWLEDGED_POSITIONS(6);
+    ACKNOWLEDGED_POSITIONS(6),
+    /// Copies report their [LocalState], and a request that would lose it is refused unless it accepts that.
+    PLANNED_LOSSES(6),
+    /// A restart may keep the primary on its node, and a requested start waits for the last primary.
+    RESTARTS_IN_PLACE(6);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

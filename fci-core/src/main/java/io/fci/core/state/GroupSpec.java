@@ -197,6 +197,10 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
 
     /// What every node has to know before it can be told of it; empty: the first release understands it.
     public Optional<Feature> needs() {
+        if (resources.stream().anyMatch(
+                resource -> resource.kind() instanceof Replicated data && !data.settings().discard().isEmpty())) {
+            return Optional.of(Feature.PLANNED_LOSSES);
+        }
         if (replicated().filter(
                 each -> !each.settings().equals(PostgresSettings.NONE) || !each.tls().equals(Replicated.Tls.UNVERIFIED))
                 .isPresent()) {

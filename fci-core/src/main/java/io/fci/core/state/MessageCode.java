@@ -38,6 +38,8 @@ public enum MessageCode {
     HAS_PASSED_OVER_COPY, COPY_DISCARDED, DATA_UNREADABLE, HAS_UNREADABLE_COPY,
     /// Copies that lack acknowledged commits, or have lost ones.
     HAS_REVERTED_COPY, COPY_REVERTED, HAS_LOST_COMMITS, COPY_HAS_LOST_COMMITS, WRITES_LOST,
+    /// What a planned change would lose.
+    REFUSE_PLANNED_LOSS, LOSES_UNLOGGED_TABLES, LOSES_LOGICAL_SLOTS, CHANGES_ACCESS_RULES,
     /// Delays of a start.
     START_AWAITS_PREFERRED, AFTER_ELECTION, STARTS_AFTER_DOWNTIME,
     /// Why a safe drain waits.

@@ -56,7 +56,9 @@ public record Replication(SortedMap<NodeName, Copy> copies, long version, Term t
     public enum Restart {
         ALL_COPIES,
         /// A standby can lower a limit only after the primary has.
-        STANDBYS_AGAIN
+        STANDBYS_AGAIN,
+        /// Like [#ALL_COPIES], without the switchover.
+        IN_PLACE
     }
 
     /// Keeps the value out of logs.
@@ -71,6 +73,10 @@ public record Replication(SortedMap<NodeName, Copy> copies, long version, Term t
 
     public boolean isAdopted() {
         return version > 0;
+    }
+
+    public boolean restartsInPlace() {
+        return restart.equals(Optional.of(Restart.IN_PLACE));
     }
 
     public boolean isPromoted() {

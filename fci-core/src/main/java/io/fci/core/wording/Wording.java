@@ -119,6 +119,13 @@ public final class Wording {
             case WRITES_LOST ->
                 "the copy of {0} on {1} takes over, although its position is {2} bytes before that of an"
                         + " acknowledged write";
+            case REFUSE_PLANNED_LOSS -> "this would {0}; or accept the loss with 'discard' in the group's definition";
+            case LOSES_UNLOGGED_TABLES -> "empty the unlogged tables of {0}: make them logged, or truncate them";
+            case LOSES_LOGICAL_SLOTS ->
+                "leave the logical slots of {0} ({1}) behind on {2}: declare them under 'slots',"
+                        + " or keep the primary there, as 'fci restart {0} --in-place' does";
+            case CHANGES_ACCESS_RULES -> "change the access rules of {0}: make pg_hba.conf and pg_ident.conf on {1}"
+                    + " equal to those on {2}";
             case COPY_CAUGHT_UP -> "the copy of {0} on {1} has caught up";
             case COPY_BEHIND -> "it was {0} behind";
             case COPY_KEPT -> "the copy of {0} on {1} may have writes that the one on {2} lacks, and is kept until it"

@@ -19,6 +19,7 @@ import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
+import io.fci.core.state.LocalState;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.Replicated;
@@ -83,7 +84,7 @@ final class ToyCluster {
                 ResourceKind.Process.SIGTERM));
     }
 
-    private static GroupSpec spec(ResourceKind kind) {
+    static GroupSpec spec(ResourceKind kind) {
         return new GroupSpec(List.of(), List.of(), GroupSpec.FailoverPolicy.DEFAULT,
                 List.of(new ResourceSpec(new ResourceName("main"), List.of(), ResourcePolicy.DEFAULT, kind)), "");
     }
@@ -104,9 +105,10 @@ final class ToyCluster {
         return apply(new Command.DrainNode(node, "work", Optional.empty(), false, false, Drain.DEFAULT_PARALLEL));
     }
 
-    Outcome apply(Command command) {
+    Outcome apply(Command command, LocalState.Kind... discard) {
         var before = state;
-        var entry = new Entry(now, now, List.of(Proposal.of(command)));
+        var entry = new Entry(now, now, List
+                .of(new Proposal(Optional.empty(), "", command, Optional.empty(), new TreeSet<>(List.of(discard)))));
         var applied = Cluster.apply(before, entry);
         state = applied.state();
         events.addAll(applied.events());

@@ -7,6 +7,7 @@ import io.fci.core.state.CopyReport.Phase;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.FinalPosition.Persistence;
 import io.fci.core.state.FormerData;
+import io.fci.core.state.LocalState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +54,7 @@ final class ToyCopy {
     Optional<FormerData> former = Optional.empty();
     final SortedSet<CopyFacts.Fault> faults = new TreeSet<>();
     CopyFacts.Settings settings = CopyFacts.Settings.NONE;
+    LocalState local = LocalState.NONE;
     private List<Long> saved = List.of();
     private final Flaw flaw;
     private final LongSupplier unique;
@@ -105,11 +107,6 @@ final class ToyCopy {
     void wipe() {
         writes.clear();
         dataId = flaw == Flaw.KEEPS_ITS_ID_WHEN_WIPED ? dataId : "";
-    }
-
-    /// Its disk returns to the time when it had this many writes.
-    void revert(int size) {
-        writes.subList(size, writes.size()).clear();
     }
 
     boolean isPrimary(long epoch) {
@@ -231,7 +228,7 @@ final class ToyCopy {
                 .filter(_ -> sealed), trouble,
                 new CopyReport.Details(0, 0, lead.isPresent() && committed < writes.size(), "", "", false, end,
                         volume,
-                        new CopyFacts(persistence, faults, "", former.filter(_ -> dataId.isEmpty()), settings)),
+                        new CopyFacts(persistence, faults, "", former.filter(_ -> dataId.isEmpty()), settings, local)),
                 lead.map(each -> new CopyStatus.Primary(each.epoch(), new CopyPosition(term - 1, fork), claimedVersion,
                         committed > fork, false, true, followers, false, committed > fork ? committed : 0)));
     }

@@ -3,6 +3,7 @@ package io.fci.api.call;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import io.fci.api.codec.ApiNames;
+import io.fci.api.codec.DiscardReader;
 import io.fci.api.codec.Malformed;
 import io.fci.api.codec.OperationWriter;
 import io.fci.core.Cluster;
@@ -11,6 +12,7 @@ import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.state.Feature;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.LocalState;
 import io.fci.core.state.Names;
 import io.fci.core.state.Requests;
 import io.fci.core.state.State;
@@ -25,6 +27,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -33,6 +36,7 @@ import java.util.regex.Pattern;
 public final class Mutations {
     private static final Pattern REQUEST_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
     private static final String IGNORE_GROUPS = "ignore_groups";
+    private static final String DISCARD = "discard";
     private static final int MAX_IGNORED_GROUPS = 1_000;
 
     private final Consensus consensus;
@@ -57,8 +61,11 @@ public final class Mutations {
         private final Optional<Proposal.Request> request;
         private final boolean dryRun;
         private final List<GroupName> ignored;
+        private final SortedSet<LocalState.Kind> discard;
 
-        private Attempt(Optional<Proposal.Request> request, boolean dryRun, List<GroupName> ignored) {
+        private Attempt(Optional<Proposal.Request> request, boolean dryRun, List<GroupName> ignored,
+                SortedSet<LocalState.Kind> discard) {
+            this.discard = discard;
             this.request = request;
             this.ignored = ignored;
             this.dryRun = dryRun;
@@ -66,7 +73,8 @@ public final class Mutations {
 
         /// Commits the command, or tries it in a dry run. Throws the refusal.
         public Done submit(Command command, Optional<Proposal.Target> target) {
-            var proposal = new Proposal(request, principal.get(), command, target.filter(this::needsProposing));
+            var proposal = new Proposal(request, principal.get(), command, target.filter(this::needsProposing),
+                    discard);
             if (dryRun) {
                 var state = consensus.barrier();
                 var applied = Cluster.rehearse(Cluster.withoutOthers(state, command, ignored), proposal,
@@ -105,7 +113,8 @@ public final class Mutations {
     public Done run(Message request, Function<Attempt, Done> work) {
         var identity = identity(request, (String) field(request, "request_id"));
         boolean dryRun = (Boolean) field(request, "validate_only");
-        var attempt = new Attempt(identity, dryRun, ignoredGroups(request, dryRun));
+        var attempt = new Attempt(identity, dryRun, ignoredGroups(request, dryRun),
+                DiscardReader.read(DISCARD, values(request, DISCARD)));
         if (identity.isEmpty()) {
             return work.apply(attempt);
         }
@@ -141,14 +150,19 @@ public final class Mutations {
     }
 
     private static List<GroupName> ignoredGroups(Message request, boolean dryRun) {
-        var field = request.getDescriptorForType().findFieldByName(IGNORE_GROUPS);
-        List<?> names = field == null ? List.of() : (List<?>) request.getField(field);
+        var names = values(request, IGNORE_GROUPS);
         if (names.size() > (dryRun ? MAX_IGNORED_GROUPS : 0)) {
             throw Statuses.of(ErrorReason.ERROR_REASON_INVALID_FIELD, IGNORE_GROUPS
                     + " needs validate_only, and takes at most " + MAX_IGNORED_GROUPS + " groups", "field",
                     IGNORE_GROUPS);
         }
         return names.stream().map(name -> ApiNames.group(IGNORE_GROUPS, (String) name)).toList();
+    }
+
+    /// Of a repeated field that only some requests have.
+    private static List<?> values(Message request, String name) {
+        var field = request.getDescriptorForType().findFieldByName(name);
+        return field == null ? List.of() : (List<?>) request.getField(field);
     }
 
     private static Object field(Message request, String name) {

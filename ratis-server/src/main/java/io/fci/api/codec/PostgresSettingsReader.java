@@ -38,7 +38,8 @@ final class PostgresSettingsReader {
 
     static PostgresSettings read(String field, io.fci.v1.Postgresql given) {
         var settings = new PostgresSettings(new TreeMap<>(given.getParametersMap()), given.getHbaList(),
-                slots(field + ".slots", given), cloneRate(field + ".clone_rate", given.getCloneRate()));
+                slots(field + ".slots", given), cloneRate(field + ".clone_rate", given.getCloneRate()),
+                DiscardReader.read(field + ".discard", given.getDiscardList()));
         long bytes = settings.texts().stream().mapToLong(text -> text.getBytes(UTF_8).length + BYTES_PER_TEXT).sum();
         if (bytes > MAX_BYTES) {
             throw Malformed.field(field,

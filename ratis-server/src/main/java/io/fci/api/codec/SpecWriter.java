@@ -3,6 +3,7 @@ package io.fci.api.codec;
 import io.fci.core.state.FileSystem;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupSpec;
+import io.fci.core.state.LocalState;
 import io.fci.core.state.OcfAgent;
 import io.fci.core.state.Readiness;
 import io.fci.core.state.Replicated;
@@ -121,6 +122,7 @@ public final class SpecWriter {
                     .setCloneRate(pg.settings().cloneRateBytes() == 0
                             ? ""
                             : LimitReader.bytes(pg.settings().cloneRateBytes()))
+                    .addAllDiscard(pg.settings().discard().stream().map(LocalState.Kind::key).toList())
                     .setTlsCaFile(pg.tls().caFile()).setTlsAnyHost(pg.tls().anyHost())
                     .setWalLimit(pg.walLimitBytes() == 0 ? "" : LimitReader.bytes(pg.walLimitBytes()));
             case Replicated.Driven(var server, var driver) ->

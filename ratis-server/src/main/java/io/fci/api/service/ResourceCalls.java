@@ -38,7 +38,7 @@ public final class ResourceCalls extends ResourceServiceGrpc.ResourceServiceImpl
     @Override
     public void restartResource(RestartResourceRequest request, StreamObserver<RestartResourceResponse> caller) {
         answers.unary(caller, () -> {
-            var done = mutations.decide(request, () -> command(request.getName(), Act.RESTART));
+            var done = mutations.decide(request, () -> command(request.getName(), Act.RESTART, request.getInPlace()));
             var response = RestartResourceResponse.newBuilder().setHeader(consensus.header(done.revision()));
             Mutations.operation(done).ifPresent(response::setOperation);
             return response.build();
@@ -88,7 +88,11 @@ public final class ResourceCalls extends ResourceServiceGrpc.ResourceServiceImpl
     }
 
     private static Command command(String name, Act act) {
+        return command(name, act, false);
+    }
+
+    private static Command command(String name, Act act, boolean inPlace) {
         var full = ApiNames.resourceOfGroup("name", name);
-        return new Command.ActOnResource(full.group(), full.resource(), act);
+        return new Command.ActOnResource(full.group(), full.resource(), act, inPlace);
     }
 }

@@ -54,6 +54,7 @@ public final class EntryCodec {
             var message = out.getTargetBuilder().setGroup(target.group().value());
             target.uid().ifPresent(message::setUid);
         });
+        proposal.discard().forEach(kind -> out.addDiscard(kind.name()));
         return out.build();
     }
 
@@ -68,7 +69,8 @@ public final class EntryCodec {
             place.known(request);
             return new Proposal.Request(request.getId(), request.getDigest());
         }), in.getPrincipal(), at.required("command", in.hasCommand(), in.getCommand(), CommandCodec::decode),
-                at.optional("target", in.hasTarget(), in.getTarget(), EntryCodec::decode));
+                at.optional("target", in.hasTarget(), in.getTarget(), EntryCodec::decode),
+                PostgresqlCodec.discard(in.getDiscardList(), at));
     }
 
     private static Proposal.Target decode(EntryProto.Proposal.Target in, At at) {

@@ -147,6 +147,7 @@ final class GroupCommandCodec {
                     case RESTART -> EntryProto.ActOnResource.Act.RESTART;
                     case FAIL -> EntryProto.ActOnResource.Act.FAIL;
                 })
+                .setInPlace(c.inPlace())
                 .build();
     }
 
@@ -160,7 +161,7 @@ final class GroupCommandCodec {
             case ACT_UNSPECIFIED, UNRECOGNIZED -> throw at.in("act").wrong("unknown value " + in.getActValue());
         };
         return new Command.ActOnResource(group(in.getGroup(), at),
-                RESOURCE.apply(in.getResource(), at.in("resource")), act);
+                RESOURCE.apply(in.getResource(), at.in("resource")), act, in.getInPlace());
     }
 
     static EntryProto.ClearFailures encode(Command.ClearFailures c) {

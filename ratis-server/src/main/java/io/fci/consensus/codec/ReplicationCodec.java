@@ -11,6 +11,7 @@ import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.CopyStanding;
 import io.fci.core.state.FinalPosition;
+import io.fci.core.state.LocalState;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Replication;
 import io.fci.proto.journal.CopiesProto;
@@ -180,7 +181,9 @@ final class ReplicationCodec {
         facts.faults().forEach(fault -> out.addFaults(fault.name()));
         facts.former().map(FormerDataCodec::encode).ifPresent(out::setFormer);
         out.setRemarks(facts.remarks()).setSettingsGeneration(facts.settings().generation())
-                .addAllPendingRestart(facts.settings().pendingRestart());
+                .addAllPendingRestart(facts.settings().pendingRestart())
+                .setUnloggedTables(facts.local().unloggedTables()).addAllLogicalSlots(facts.local().logicalSlots())
+                .setAccessRules(facts.local().accessRules());
         details.end().map(ReplicationCodec::encode).ifPresent(out::setEnd);
         report.offer().ifPresent(offer -> out.getOfferBuilder().setPosition(encode(offer.position()))
                 .setHighestTerm(offer.highestTerm()));
@@ -210,7 +213,8 @@ final class ReplicationCodec {
                         () -> new TreeSet<>(in.getFaultsList().stream().map(CopyFacts.Fault::valueOf).toList())),
                 in.getRemarks(), at.optional("former", in.hasFormer(), in.getFormer(), FormerDataCodec::decode),
                 new CopyFacts.Settings(at.natural("settings_generation", in.getSettingsGeneration()),
-                        in.getPendingRestartList()));
+                        in.getPendingRestartList()),
+                new LocalState(in.getUnloggedTables(), in.getLogicalSlotsList(), in.getAccessRules()));
     }
 
     private static CopiesProto.FinalPosition encode(FinalPosition end) {

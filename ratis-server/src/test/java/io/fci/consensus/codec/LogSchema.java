@@ -15,6 +15,7 @@ import io.fci.core.state.Feature;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.GroupRequirement;
 import io.fci.core.state.Interruption;
+import io.fci.core.state.LocalState;
 import io.fci.core.state.LossReason;
 import io.fci.core.state.NodeWarning;
 import io.fci.core.state.RequirementState;
@@ -56,6 +57,8 @@ public final class LogSchema {
             names("GuardStop.reason", LossReason.values()),
             names("GuardStop.stop_reason", StopReason.values()),
             names("NotificationSpec.min_severity", Event.Severity.values()),
+            names("Proposal.discard", LocalState.Kind.values()),
+            names("Replicated.Postgresql.discard", LocalState.Kind.values()),
             names("Replication.Copy.membership", Copy.Membership.values()),
             names("Replication.restart", io.fci.core.state.Replication.Restart.values()),
             names("Replication.Standing.level", CopyStanding.Level.values()),
