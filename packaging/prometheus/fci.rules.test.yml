@@ -94,7 +94,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: fci, severity: warning}
             exp_annotations:
-              summary: The loss of one more voter would stop all groups.
+              summary: The loss of one more voter would stop all groups, or those under a refused lease.
               runbook: docs/troubleshooting.md#fciquorumatrisk
 
   - name: a failing owner raises an alert only if the group stays there
@@ -169,7 +169,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: fci, severity: warning}
             exp_annotations:
-              summary: The loss of one more voter would stop all groups.
+              summary: The loss of one more voter would stop all groups, or those under a refused lease.
               runbook: docs/troubleshooting.md#fciquorumatrisk
       - alertname: FciNoStandby
         eval_time: 20m

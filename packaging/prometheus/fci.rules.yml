@@ -53,14 +53,14 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The loss of one more voter would stop all groups."
+          summary: "The loss of one more voter would stop all groups, or those under a refused lease."
           runbook: docs/troubleshooting.md#fciquorumatrisk
 
       # The problems of `fci status` that no other alert covers.
       - alert: FciProblem
         expr: |
           min by (job, cluster, code, severity) (
-            fci_health_problems{code=~"ADDRESS_CONFLICT|DUPLICATE_NODE|NETWORK_PATH_FAILED|DRAIN_FAILED|REBOOT_PENDING|VOTER_CHANGE|GROUP_STOPPED_BY_APPLY|GROUP_UNREACHABLE|CRASH_LOOP|RESOURCE_EXITED|PROBE_FINDING|COMMITS_LOST|WRITES_REFUSED|COPY_REFUSES_FCI|ARCHIVE_FAILING|ARCHIVE_GAP|STRANDED_SLOT|SLOT_LOST|SLOT_NOT_READY|ACCESS_RULES_DIFFER|SETTINGS_NOT_APPLIED|PRIMARY_NOT_CLONEABLE"}
+            fci_health_problems{code=~"ADDRESS_CONFLICT|DUPLICATE_NODE|NETWORK_PATH_FAILED|DRAIN_FAILED|REBOOT_PENDING|VOTER_CHANGE|GROUP_STOPPED_BY_APPLY|GROUP_UNREACHABLE|CRASH_LOOP|RESOURCE_EXITED|PROBE_FINDING|COMMITS_LOST|WRITES_REFUSED|COPY_REFUSES_FCI|ARCHIVE_FAILING|ARCHIVE_GAP|STRANDED_SLOT|SLOT_LOST|SLOT_NOT_READY|ACCESS_RULES_DIFFER|SETTINGS_NOT_APPLIED|PRIMARY_NOT_CLONEABLE|LEASE_REFUSED"}
             and on (job, instance) fci_state_stale == 0) > 0
         for: 2m
         annotations:

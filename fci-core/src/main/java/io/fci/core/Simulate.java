@@ -7,6 +7,7 @@ import io.fci.core.command.Evidence;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.placement.Failbacks;
+import io.fci.core.placement.LeaseRefusals;
 import io.fci.core.placement.Majority;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.PrimaryChoice;
@@ -33,6 +34,7 @@ import io.fci.core.wording.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -66,7 +68,7 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
         record ResourceFailed(GroupName group, ResourceName resource) implements Incident {}
     }
 
-    /// A group that has another owner afterwards.
+    /// A group that has another owner afterwards, or that is killed because the lease of its node ends.
     public record Move(GroupName group, Optional<NodeName> from, Optional<NodeName> to, String reason) {}
 
     /// All of them happen before anything is done about the first; who comes back is there for the others.
@@ -80,22 +82,26 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
                     .map(owned -> new Move(group.name(), Optional.of(owned.node()), Optional.empty(), why))).toList();
             return new Simulate(state, run.state, stops, Optional.of(why), run.refused);
         }
+        var expiries = run.expiries();
         incidents.stream().filter(incident -> !(incident instanceof Incident.NodeReturned)).forEach(run::happens);
+        expiries.forEach(run::expire);
         run.settle();
         incidents.forEach(run::checkDrain);
         var after = run.state;
         if (incidents.stream().anyMatch(Incident.NodeReturned.class::isInstance)) {
             run.goBack();
         }
-        return new Simulate(state, after, moves(state, run.state), Optional.empty(), run.refused);
+        return new Simulate(state, after, moves(state, run.state, expiries), Optional.empty(), run.refused);
     }
 
-    private static List<Move> moves(State before, State after) {
+    private static List<Move> moves(State before, State after, SortedMap<NodeName, String> expiries) {
         var moves = new ArrayList<Move>();
-        for (var group : after.groups().withoutChildren().toList()) {
+        for (var group : after.groups().values()) {
             var from = before.group(group.name()).flatMap(Group::owner).map(Owned::node);
             var to = group.owner().map(Owned::node);
-            if (!from.equals(to)) {
+            if (from.filter(expiries::containsKey).isPresent()) {
+                moves.add(new Move(group.name(), from, to, "it is killed: " + expiries.get(from.get())));
+            } else if (!from.equals(to) && !group.name().isChild()) {
                 var why = group.operation().isEmpty()
                         ? ""
                         : after.operation(group.operation().getAsLong())
@@ -158,16 +164,31 @@ public record Simulate(State before, State after, List<Move> moves, Optional<Str
                     new Evidence.Attests(acceptors, 0)));
         }
 
+        /// The refused nodes that lose their leases with the lost nodes, each with the cause.
+        SortedMap<NodeName, String> expiries() {
+            var causes = new TreeMap<NodeName, String>();
+            LeaseRefusals.expiringWithout(state, lost).forEach(node -> causes.put(node.name(),
+                    LeaseRefusals.cause(state, node) + ", and the lease has no quorum without "
+                            + Majority.list(List.copyOf(lost), "and")));
+            return causes;
+        }
+
+        /// The guard kills everything, and the node rejoins in an incarnation that no voter refuses.
+        void expire(NodeName name, String why) {
+            apply(new Command.NodeLost(name, state.nodes().get(name).life().last(), new Evidence.Dead(why)));
+            join(state.nodes().get(name));
+        }
+
         private void returned(NodeName name) {
-            var node = state.node(name);
-            if (node.isPresent() && !node.get().isUp()) {
-                var known = node.get().guard().map(Node.Acceptor::guardUuid).orElse("simulated");
-                apply(new Command.GuardUp(name, known, node.get().life().last(), node.get().machine().profile(),
-                        List.of(),
-                        node.get().networks(), node.get().tunnels(), Optional.empty(), 0));
-                passRequirements(state.nodes().get(name));
-            }
+            state.node(name).filter(node -> !node.isUp()).ifPresent(this::join);
             apply(new Command.ResumeNode(name, Command.ResumeNode.Back.STAY));
+        }
+
+        private void join(Node node) {
+            var known = node.guard().map(Node.Acceptor::guardUuid).orElse("simulated");
+            apply(new Command.GuardUp(node.name(), known, node.life().last(), node.machine().profile(), List.of(),
+                    node.networks(), node.tunnels(), Optional.empty(), 0));
+            passRequirements(state.nodes().get(node.name()));
         }
 
         /// A node that returns is assumed to be healthy.

@@ -386,7 +386,7 @@ public final class CoreRandom {
     private PauseState paused() {
         return new PauseState.Paused(text(), text(), natural(), natural(), maybe(() -> new Drain(maybe(this::nodeName),
                 flag(), number(), maybeNatural(), of(Drain.Status.values()), maybe(this::message),
-                new TreeSet<>(some(this::groupName)))), flag(), flag());
+                new TreeSet<>(some(this::groupName)))), flag(), flag(), flag());
     }
 
     private Message message() {
@@ -397,7 +397,7 @@ public final class CoreRandom {
 
     private Conditions conditions() {
         return new Conditions(some(() -> new Conditions.Exit(groupName(), resourceName(), text())), some(this::text),
-                some(() -> new NodeWarning(of(NodeWarning.Kind.values()), text())));
+                some(() -> new NodeWarning(of(NodeWarning.Kind.values()), text())), some(this::nodeName));
     }
 
     private Teardown teardown() {

@@ -9,6 +9,7 @@ import io.fci.core.command.Proposal;
 import io.fci.core.command.UpdateMask;
 import io.fci.core.membership.VoterChangePlanner;
 import io.fci.core.membership.VoterStep;
+import io.fci.core.placement.LeaseRefusals;
 import io.fci.core.state.Access;
 import io.fci.core.state.AddressRoute;
 import io.fci.core.state.AddressRouting;
@@ -135,9 +136,7 @@ public final class MixedLog {
                     c.generation(), c.allowDisruption(), c.defer())
                     .withMask(maybe(new UpdateMask(some(List.of(UpdateMask.Part.values())), some(List.of("tier")))));
             case Command.DrainNode c -> new Command.DrainNode(c.node(), c.reason(), c.target(), c.keepGroups(),
-                    random.nextBoolean(), 2, random.nextBoolean(), Feature.SAFE_DRAINS.isIn(state)
-                            ? Command.DrainNode.Condition.values()[c.maxParallel() % 3]
-                            : Command.DrainNode.Condition.NONE);
+                    random.nextBoolean(), 2, random.nextBoolean(), condition(c));
             case Command.GuardUp c -> new Command.GuardUp(c.node(), c.guardUuid(), c.previousIncarnation(), c.profile(),
                     c.concerns(), c.networks(), c.tunnels(), c.teardown(), random.nextInt(2) * 700L,
                     random.nextInt(8) == 0,
@@ -210,10 +209,20 @@ public final class MixedLog {
         });
     }
 
+    private Command.DrainNode.Condition condition(Command.DrainNode drain) {
+        if (state.node(drain.node()).filter(node -> !LeaseRefusals.of(state, node).isEmpty()).isPresent()) {
+            return Command.DrainNode.Condition.FOR_REJOIN;
+        }
+        return Feature.SAFE_DRAINS.isIn(state)
+                ? Command.DrainNode.Condition.values()[drain.maxParallel() % 3]
+                : Command.DrainNode.Condition.NONE;
+    }
+
     private Command concerns(Node node) {
         var warning = maybe(new NodeWarning(pick(List.of(NodeWarning.Kind.values())), "it needs attention"));
         var conditions = new Conditions(List.of(), random.nextInt(3) == 0 ? List.of("10.77.0.0/24") : List.of(),
-                warning.stream().toList());
+                warning.stream().toList(),
+                Feature.SAFE_REJOINS.isIn(state) ? List.copyOf(some(List.copyOf(state.voters()))) : List.of());
         return new Command.ReportConcerns(node.name(), node.life().last(),
                 warning.map(NodeWarning::text).stream().toList(), Optional.of(conditions),
                 List.copyOf(some(node.concerns())));

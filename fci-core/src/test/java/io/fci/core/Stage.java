@@ -167,6 +167,7 @@ final class Stage {
             case "copies" -> transcript.append(CopyScript.status(state, group(line.word())));
             case "settle" -> settle(line.word());
             case "terms" -> transcript.append(SuspensionScript.terms(state, group(line.word())));
+            case "tolerance" -> transcript.append(SuspensionScript.tolerance(state));
             case "handovers" -> transcript.append(SuspensionScript.handOvers(state, new NodeName(line.word())));
             default -> submit(request, SuspensionScript.parse(state, word, line)
                     .or(() -> CopyScript.parse(state, word, line))
@@ -354,6 +355,9 @@ final class Stage {
         var condition = line.next("when-safe")
                 ? Command.DrainNode.Condition.WHEN_SAFE
                 : line.next("for-reboot") ? Command.DrainNode.Condition.FOR_REBOOT : Command.DrainNode.Condition.NONE;
+        if (line.next("for-rejoin")) {
+            condition = Command.DrainNode.Condition.FOR_REJOIN;
+        }
         boolean keep = line.next("keep");
         boolean force = line.next("force");
         int parallel = line.next("parallel") ? Integer.parseInt(line.word()) : Drain.DEFAULT_PARALLEL;

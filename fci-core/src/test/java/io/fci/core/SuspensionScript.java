@@ -3,8 +3,13 @@ package io.fci.core;
 import io.fci.core.Words.Line;
 import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
+import io.fci.core.health.ClusterHealth;
+import io.fci.core.health.ProblemCode;
+import io.fci.core.placement.LeaseRefusals;
+import io.fci.core.placement.Majority;
 import io.fci.core.placement.UnattendedGroups;
 import io.fci.core.state.ClusterSetting;
+import io.fci.core.state.Conditions;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.LossReason;
@@ -19,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /// The words of scenarios for settings, suspensions and unattended nodes.
 final class SuspensionScript {
@@ -33,8 +39,25 @@ final class SuspensionScript {
                 Optional.of(ofGroup(state.groups().get(new GroupName(line.word())), word, line));
             case "resumed", "stalled", "unattended", "attended", "ended", "rejoins" ->
                 Optional.of(ofNode(state.nodes().get(new NodeName(line.word())), word, line));
+            case "refused" -> Optional.of(refused(state.nodes().get(new NodeName(line.word())), line));
             default -> Optional.empty();
         };
+    }
+
+    /// refused a by b c; refused a, when no voter refuses it any more
+    private static Command refused(Node node, Line line) {
+        var voters = line.next("by") ? line.words().stream().map(NodeName::new).toList() : List.<NodeName>of();
+        return new Command.ReportConcerns(node.name(), node.life().last(),
+                voters.isEmpty() ? List.of() : List.of(LeaseRefusals.refuse(voters) + " to renew its lease"),
+                Optional.of(Conditions.NONE.withRefusedBy(voters)));
+    }
+
+    /// The tolerance, and the problems that reduce it.
+    static String tolerance(State state) {
+        var problems = ClusterHealth.Survey.of(state).problems().stream()
+                .filter(each -> each.code() == ProblemCode.LEASE_REFUSED || each.code() == ProblemCode.QUORUM_AT_RISK)
+                .map(each -> "  " + each.code() + ": " + each.message() + "\n    " + each.remedy() + "\n");
+        return "  tolerates " + Majority.failuresTolerated(state) + "\n" + problems.collect(Collectors.joining());
     }
 
     /// limit sql 5s|default; killed sql limit_exceeded no_quorum 2s; obstacle sql io_uring|none

@@ -49,7 +49,8 @@ final class WallTimes {
 
     private static PauseState erased(PauseState s) {
         return s instanceof PauseState.Paused p
-                ? new PauseState.Paused(p.reason(), p.by(), p.since(), 0, p.drain(), p.shutdown(), p.untilReboot())
+                ? new PauseState.Paused(p.reason(), p.by(), p.since(), 0, p.drain(), p.shutdown(), p.untilReboot(),
+                        p.untilRejoin())
                 : s;
     }
 

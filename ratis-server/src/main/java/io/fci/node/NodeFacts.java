@@ -43,6 +43,8 @@ final class NodeFacts {
     private List<String> ofGuard = List.of();
     /// A report of concerns that is under way, or was not decided, is not repeated before this.
     private long concernsNotBefore = Long.MIN_VALUE;
+    /// A change of these is reported at once, because the tolerance and the safety of drains depend on it.
+    private List<NodeName> reportedRefusals = List.of();
     /// The interfaces are not listed before this: on a machine with many addresses that takes a while.
     private long networksNotBefore = Long.MIN_VALUE;
     /// Networks that it was cut off from when it looked last.
@@ -113,15 +115,22 @@ final class NodeFacts {
         return networks.get();
     }
 
-    /// @param obstacle why it takes no groups, or has to replace its incarnation
+    /// @param obstacle why it takes no groups
     void reportConcerns(State state, long incarnation, Optional<String> obstacle, long now) {
+        reportConcerns(state, incarnation, obstacle, List.of(), now);
+    }
+
+    /// @param obstacle why it takes no groups, or has to replace its incarnation
+    /// @param refusedBy the voters that refuse the incarnation
+    void reportConcerns(State state, long incarnation, Optional<String> obstacle, List<NodeName> refusedBy, long now) {
         if (!isSettled(now)) {
             return;
         }
         var node = state.node(self).orElseThrow();
         Predicate<String> isUp = other -> state.node(new NodeName(other)).filter(Node::isUp).isPresent();
-        var ofLease = lease.sentences(port(node), isUp, now);
-        var present = conditions.get();
+        // A refusal is a reply, so it must not be reported as a silent port.
+        var ofLease = lease.sentences(port(node), isUp.and(other -> !refusedBy.contains(new NodeName(other))), now);
+        var present = conditions.get().withRefusedBy(Feature.SAFE_REJOINS.isIn(state) ? refusedBy : List.of());
         var exits = present.exits().stream().map(LegacyText::concern).toList();
         var warnings = Stream.of(Kind.MACHINE_LIMITED.of(ofGuard), Kind.LEASE_WITHHELD.of(obstacle.stream().toList()),
                 Kind.LEASE_TRAFFIC.of(ofLease), paths.warnings(isUp), others.get(), Kind.RESOURCE_EXITED.of(exits))
@@ -137,9 +146,11 @@ final class NodeFacts {
         aboutPeers.addAll(lease.silentPeers());
         aboutPeers.addAll(paths.sentences(isUp));
         aboutPeers.removeIf(concern -> !concerns.contains(concern) && !node.concerns().contains(concern));
-        if (node.life().last() != incarnation || recorded || now < concernsNotBefore) {
+        if (node.life().last() != incarnation || recorded
+                || (now < concernsNotBefore && refusedBy.equals(reportedRefusals))) {
             return;
         }
+        reportedRefusals = refusedBy;
         concernsNotBefore = now + CONCERNS_MILLIS;
         reporter.report(new Command.ReportConcerns(self, incarnation, concerns, typed, withdrawn(state, concerns)),
                 "warnings");

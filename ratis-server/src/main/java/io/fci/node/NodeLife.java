@@ -349,7 +349,8 @@ public final class NodeLife implements AutoCloseable {
                 counts.ifPresent(report -> propose(report, "counted-voters"));
                 life.attended(state, now()).ifPresent(report -> propose(report, "attended"));
                 replacement.next(state, incarnation, now()).ifPresent(this::replace);
-                facts.reportConcerns(state, incarnation, replacement.warning(incarnation, now()), now());
+                facts.reportConcerns(state, incarnation, replacement.warning(incarnation, now()),
+                        replacement.refusingVoters(incarnation, now()), now());
                 yield facts.reportNetworks(node(state), incarnation, journal.leadership().heardMillisAgo(), now())
                         ? OwnLife.IDLE_MILLIS
                         : OwnLife.AGAIN_MILLIS;

@@ -10,7 +10,9 @@ import io.fci.guard.protocol.ToDaemon;
 import io.fci.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /// Measures the lease paths from the statistics that the guard reports every second. It sends nothing, so it cannot
@@ -26,9 +28,13 @@ public final class GuardStatistics {
 
     private final Clock clock;
     private final SuspensionStatistics suspensions;
+    /// The latest one of each voter.
+    private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
     private volatile Optional<Profile> profile = Optional.empty();
     private volatile Optional<Report> latest = Optional.empty();
     private volatile Optional<List<String>> unanswered = Optional.empty();
+
+    private record Refusal(long incarnation, long millis) {}
 
     private record Report(LeaseHealth health, long millis) {
         Optional<LeaseHealth.Peer> peer(NodeName node) {
@@ -43,6 +49,9 @@ public final class GuardStatistics {
 
     public void received(ToDaemon message) {
         suspensions.received(message);
+        if (message instanceof ToDaemon.RefusedBy(var voter, var incarnation)) {
+            refusals.put(voter, new Refusal(incarnation, now()));
+        }
     }
 
     public void disconnected() {
@@ -114,6 +123,11 @@ public final class GuardStatistics {
         }
         if (first.health().incarnation() != last.health().incarnation()) {
             return path.unknown(path.from() + " got a new lease during the measurement");
+        }
+        var refusal = refusals.get(path.to().value());
+        if (refusal != null && refusal.incarnation() == last.health().incarnation()
+                && refusal.millis() >= first.millis()) {
+            return path.refused();
         }
         return path.renewing(Math.round((double) (last.millis() - first.millis()) / timing.renewMillis()),
                 after.get().missed() - before.get().missed(), after.get().unheardMillis(), isUp, timing);

@@ -47,6 +47,16 @@ class InterruptionReportsTest {
     }
 
     @Test
+    void aRefusalIsReportedAtOnceAndReplacesTheWarningAboutThePort() {
+        hear(0, 4_000, 0);
+        facts.reportConcerns(log.state(), log.incarnation(N1), Optional.of("refused"), List.of(ThreeNodeLog.N2), 1);
+        assertThat(reports).hasSize(2);
+        var report = (Command.ReportConcerns) reports.getLast();
+        assertThat(report.concerns()).containsExactly("refused");
+        assertThat(report.conditions().orElseThrow().refusedBy()).containsExactly(ThreeNodeLog.N2);
+    }
+
+    @Test
     void aLostNetworkIsReportedOnlyIfTheClusterIsStillHeard() {
         networks.clear();
         for (long now = 0; now < 8_000; now += 200) {

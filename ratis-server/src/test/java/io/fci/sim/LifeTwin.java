@@ -9,6 +9,8 @@ import io.fci.core.liveness.OwnLife.Deed;
 import io.fci.core.liveness.OwnLife.Guard;
 import io.fci.core.liveness.OwnLife.Reach;
 import io.fci.core.liveness.ReplacementPlanner;
+import io.fci.core.state.Conditions;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
@@ -39,6 +41,7 @@ final class LifeTwin {
     private boolean asking;
     private long naps;
     private long reportedEarly;
+    private long refusalsNotBefore = Long.MIN_VALUE;
 
     LifeTwin(World world, Host host, DaemonTwin daemon) {
         this.world = world;
@@ -159,6 +162,7 @@ final class LifeTwin {
                 life.attended(state(), host.clock.millis())
                         .ifPresent(report -> daemon.replica.propose(Proposal.of(report), _ -> {}));
                 replacement.next(state(), incarnation, host.clock.millis()).ifPresent(this::replace);
+                reportRefusals(incarnation);
                 if (!world.keeps(Rule.A_REPORT_FOLLOWS_THE_LEASE) && reportedEarly != state().voterVersion()) {
                     reportedEarly = state().voterVersion();
                     daemon.replica.propose(Proposal.of(new Command.Counts(host.name, incarnation, reportedEarly)),
@@ -195,6 +199,20 @@ final class LifeTwin {
                 nap(OwnLife.IDLE_MILLIS);
             }
             case Deed.End() -> host.replaceDaemon();
+        }
+    }
+
+    /// The only one of a node's warnings that is modelled.
+    private void reportRefusals(long incarnation) {
+        long now = host.clock.millis();
+        var conditions = Conditions.NONE.withRefusedBy(replacement.refusingVoters(incarnation, now));
+        if (Feature.SAFE_REJOINS.isIn(state()) && now >= refusalsNotBefore && state().node(host.name)
+                .filter(node -> node.life().last() == incarnation && !node.health().conditions().equals(conditions))
+                .isPresent()) {
+            refusalsNotBefore = now + OwnLife.IDLE_MILLIS;
+            daemon.replica.propose(
+                    Proposal.of(new Command.ReportConcerns(host.name, incarnation, List.of(), Optional.of(conditions))),
+                    _ -> {});
         }
     }
 

@@ -61,6 +61,10 @@ final class ReplicationScenario {
             loseCopies();
             settle();
         }
+        if (world.extras.oneIn(2)) {
+            new RefusedLeases(world).play(database.minCopies == database.layout.copies());
+            settle();
+        }
         world.oracle.nothingLost();
     }
 

@@ -93,6 +93,10 @@ record Run(long seed, RunOptions options, Optional<String> violation, List<Strin
             strikeOnce(world);
         }
         withoutLeasePlane(world, world.dice.pick(world.names()));
+        if (world.extras.oneIn(4)) {
+            new RefusedLeases(world).play(true);
+            rest(world, Optional.empty(), REST);
+        }
         world.oracle.nothingLost();
     }
 

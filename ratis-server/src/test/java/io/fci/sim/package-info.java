@@ -12,6 +12,9 @@
 /// Some runs begin with a fault that must end nothing, such as a common pause or a short clock stop. io_uring, systemd
 /// and lease files are not modelled.
 ///
+/// Some runs end with one voter refusing one or two leases. `RefusedLeases` checks that those nodes rejoin in turn
+/// and that no group is killed, or else that the refusal is reported.
+///
 /// The launcher is `LauncherModel`, which `LauncherReplayTest` compares with the script. It gets its deadlines from the
 /// real `DeadlineRelay`.
 ///

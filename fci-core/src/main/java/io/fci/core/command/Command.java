@@ -405,7 +405,9 @@ if (otherMachine || teardown.filter(done -> done.reason() != LossReason.UNKNOWN)
             /// Refused while the cluster cannot spare the node.
             WHEN_SAFE,
             /// Also refused during another reboot. Groups that cannot move stop, and the next boot ends the drain.
-            FOR_REBOOT
+            FOR_REBOOT,
+            /// The node's own request to replace a refused incarnation. It ends with the refusal, or when it fails.
+            FOR_REJOIN
         }
 
         public DrainNode(NodeName node, String reason, Optional<NodeName> target, boolean keepGroups, boolean force,
@@ -431,6 +433,9 @@ if (otherMachine || teardown.filter(done -> done.reason() != LossReason.UNKNOWN)
 
         @Override
         public Optional<Feature> needs() {
+            if (condition == Condition.FOR_REJOIN) {
+                return Optional.of(Feature.SAFE_REJOINS);
+            }
             if (condition != Condition.NONE) {
 return Optional.of(Feature.SAFE_DRAINS);
 }
@@ -474,6 +479,9 @@ return shutdown ? Optional.of(Feature.TYPED_NODE_STATUS) : Optional.empty();
 
         @Override
         public Optional<Feature> needs() {
+            if (conditions.filter(typed -> !typed.refusedBy().isEmpty()).isPresent()) {
+                return Optional.of(Feature.SAFE_REJOINS);
+            }
             if (conditions.stream().flatMap(typed -> typed.warnings().stream())
                     .anyMatch(warning -> warning.kind() == NodeWarning.Kind.CLIENT_CONNECTIONS)) {
                 return Optional.of(Feature.CONNECTION_WARNINGS);

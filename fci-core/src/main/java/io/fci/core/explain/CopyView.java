@@ -1,5 +1,6 @@
 package io.fci.core.explain;
 
+import io.fci.core.placement.RebuildSafety;
 import io.fci.core.placement.RollingUpdate;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Copy;
@@ -66,6 +67,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
         if (condition == Condition.ONLINE && group.spec().role().isPresent()) {
             condition = report.map(each -> ofData(state, group, node, each)).orElse(Condition.STARTING);
         }
+        var rebuildWaits = RebuildSafety.obstacle(state, group, node);
         var details = Stream.of(
                 state.nodes().get(node).quiet().filter(_ -> isUnknown(state, child)),
                 CopyStates.failure(child).filter(_ -> ChildGroups.isExpected(state, child)).map(Wording::of),
@@ -79,9 +81,9 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                 Optional.of(CopySettings.pendingRestart(state, group, node)).filter(names -> !names.isEmpty())
                         .map(names -> "restart pending for " + String.join(", ", names)),
                 Optional.of(owns ? PlannedLosses.ofSwitchover(state, group, Optional.empty()) : List.<Loss>of())
-                        .filter(losses -> !losses.isEmpty()).map(losses -> "a planned switchover would "
-                                + Wording.of(MessageCode.CLAUSES.join(losses.stream().map(Loss::what).toList()))),
+                        .filter(losses -> !losses.isEmpty()).map(losses -> Wording.of(MessageCode.SWITCHOVER_WOULD.of(MessageCode.CLAUSES.join(losses.stream().map(Loss::what).toList())))),
                 ignoredFields(group).filter(_ -> owns),
+                rebuildWaits.map(why -> "its rebuild waits, because " + Wording.of(why)),
                 copy.reason().filter(why -> !why.is(MessageCode.COPY_ASYNCHRONOUS)).map(why -> "dropped because "
                         + Wording.of(why)),
                 Optional.of("was the last primary").filter(_ -> group.spec().role().isPresent() && group.owner()
@@ -95,7 +97,8 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                         : "runs the previous definition").filter(_ -> RollingUpdate.isOutdated(group, child)),
                 killAtExpiry(state, group, child).map(when -> when + ", which loses what it has not written to disk"));
         return new CopyView(node, group.spec().everyNode() ? Role.NONE : owns ? Role.PRIMARY : Role.STANDBY, condition,
-                copy.isInSync() && !CopyStates.policy(group).asynchronous() && !hasOtherData(copy) && !reverted,
+                copy.isInSync() && !CopyStates.policy(group).asynchronous() && !reverted
+                        && !hasOtherData(copy, rebuildWaits.isPresent()),
                 current.filter(each -> each.details().isImpaired()).isEmpty(),
                 details.flatMap(Optional::stream).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")));
     }
@@ -129,9 +132,11 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
     }
 
     /// The set keeps a member whose data is gone, or being replaced, while it cannot do without it.
-    private static boolean hasOtherData(Copy copy) {
-        return copy.discard().isPresent() || copy.report().filter(report -> report.phase() != CopyReport.Phase.STARTING
-                && report.phase() != CopyReport.Phase.STOPPED && !report.dataId().equals(copy.dataId())).isPresent();
+    private static boolean hasOtherData(Copy copy, boolean rebuildWaits) {
+        return (copy.discard().isPresent() && !rebuildWaits) || copy.report()
+                .filter(report -> report.phase() != CopyReport.Phase.STARTING
+                        && report.phase() != CopyReport.Phase.STOPPED && !report.dataId().equals(copy.dataId()))
+                .isPresent();
     }
 
     private static Condition ofProcess(State state, Group child) {

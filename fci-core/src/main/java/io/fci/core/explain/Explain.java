@@ -5,6 +5,7 @@ import io.fci.core.placement.Failbacks;
 import io.fci.core.placement.FailoverBudget;
 import io.fci.core.placement.Finding;
 import io.fci.core.placement.Finding.Rule;
+import io.fci.core.placement.LeaseRefusals;
 import io.fci.core.placement.Majority;
 import io.fci.core.placement.MemberOffers;
 import io.fci.core.placement.Placement;
@@ -68,7 +69,7 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
             return onEveryNode(state, group);
         }
         return new Explain(headline(state, group) + held(state, group), candidates(state, group),
-                next(state, group, now), nextIn(state, group, now));
+                next(state, group, now) + refusedLeases(state, group), nextIn(state, group, now));
     }
 
     /// Each node is a candidate for its own child. The parent says why a node has none.
@@ -80,7 +81,8 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         boolean online = group.desired() == Group.Desired.ONLINE;
         return new Explain(
                 group.name() + (online ? " runs on every node" : " is offline, as requested") + held(state, group),
-                candidates, online ? "each node restarts its own copy; none fails over" : "nothing",
+                candidates,
+                online ? "each node restarts its own copy; none fails over" + refusedLeases(state, group) : "nothing",
                 OptionalLong.empty());
     }
 
@@ -362,6 +364,18 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                 : "if " + owner + " is lost, " + takenOver(state, group, owner, order)
                         + (stops.isEmpty() ? "" : "; " + stops))
                 + (group.spec().startsByItself() ? budget(state, group, now) : "");
+    }
+
+    /// The risk to the nodes that run the group or would take it over.
+    private static String refusedLeases(State state, Group group) {
+        return LeaseRefusals.refusedNodes(state).stream().filter(node -> dependsOn(state, group, node.name()))
+                .map(node -> "; " + LeaseRefusals.risk(state, node)).collect(Collectors.joining());
+    }
+
+    private static boolean dependsOn(State state, Group group, NodeName node) {
+        return ChildGroups.on(state, group, node).flatMap(Group::owner).isPresent() || group.owner()
+                .filter(owner -> owner.node().equals(node) || Placement.afterOwnerLoss(state, group).indexOf(node) == 0)
+                .isPresent();
     }
 
     /// Empty if the cluster survives the loss of any one node.

@@ -3,7 +3,9 @@ package io.fci.core.health;
 import io.fci.core.explain.Waits;
 import io.fci.core.health.Problem.Subject;
 import io.fci.core.membership.MembershipStatus;
+import io.fci.core.placement.LeaseRefusals;
 import io.fci.core.placement.Majority;
+import io.fci.core.placement.RejoinSafety;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Event;
@@ -40,6 +42,7 @@ final class NodeProblems {
             found.liveness(node);
             found.administration(node);
         }
+        LeaseRefusals.refusedNodes(state).forEach(found::refusedLease);
         found.warnings();
         found.voters();
         Quota.warning(state.groups().footprint()).ifPresent(warning -> found.add(ProblemCode.QUOTA_NEARLY_FULL,
@@ -50,7 +53,7 @@ final class NodeProblems {
 
     /// Whether the loss of any voter that still works stops everything.
     static boolean isQuorumAtRisk(State state) {
-        return state.voters().size() > 1 && Majority.failuresTolerated(state) == 0
+        return state.voters().size() > 1 && Majority.spareVotes(state) == 0
                 && state.nodes().values().stream().filter(node -> node.voter() && node.isUp()).count() >= state
                         .majority();
     }
@@ -97,6 +100,13 @@ final class NodeProblems {
                         && warning.kind() == NodeWarning.Kind.LEASE_WITHHELD)
                 .map(NodeWarning::text)
                 .filter(text -> since(new Report(node.name(), text)) > node.lease().since().wall()).findFirst();
+    }
+
+    private void refusedLease(Node node) {
+        long since = reports(NodeWarning.Kind.LEASE_WITHHELD).filter(report -> report.node().equals(node.name()))
+                .mapToLong(this::since).findFirst().orElse(Problem.UNKNOWN);
+        problems.add(new Problem(ProblemCode.LEASE_REFUSED, Subject.of(node.name()), since,
+                LeaseRefusals.risk(state, node), Wording.of(new RejoinSafety(state, node).remedy())));
     }
 
     private void administration(Node node) {

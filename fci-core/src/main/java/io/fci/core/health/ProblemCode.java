@@ -18,6 +18,8 @@ public enum ProblemCode {
     NODE_UNATTENDED(Severity.WARNING),
     /// A member's guard does not report, or the member does not follow the log.
     NODE_SILENT(Severity.WARNING),
+    /// A voter [refuses a member's lease](troubleshooting.md#a-refused-lease), which therefore survives fewer failures.
+    LEASE_REFUSED(Severity.WARNING),
     /// A drained node still owns groups.
     DRAIN_FAILED(Severity.WARNING),
     /// A node is drained by `fci reboot` and still up. No other node reboots meanwhile.

@@ -1,44 +1,44 @@
 package io.fci.core.liveness;
 
 import io.fci.core.command.Command;
-import io.fci.core.placement.Placement;
+import io.fci.core.placement.LeaseRefusals;
+import io.fci.core.placement.RejoinSafety;
 import io.fci.core.placement.Shutdown;
-import io.fci.core.placement.StartOrder;
 import io.fci.core.state.Drain;
 import io.fci.core.state.Feature;
-import io.fci.core.state.Group;
 import io.fci.core.state.Life;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
-import io.fci.core.state.PauseState.Paused;
+import io.fci.core.state.PauseState;
 import io.fci.core.state.State;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/// Decides when this node replaces an incarnation that one voter refuses while a quorum still acknowledges it. A refusal
+/// Decides when this node replaces an incarnation that a voter refuses while a quorum still acknowledges it. A refusal
 /// is permanent, so until then the lease survives one failure fewer.
 ///
-/// The node drains itself as for a shutdown, ends the empty incarnation and rejoins. It only warns while it has a group
-/// that no other node can take. Times are milliseconds of a monotonic clock.
+/// The node drains itself when [RejoinSafety] allows it, ends the empty incarnation and rejoins. The log resumes it
+/// then, and also if the drain fails. Times are milliseconds of a monotonic clock.
 public final class ReplacementPlanner {
     /// The guard repeats its report. It stops when the voter was restarted or demoted.
     static final long FRESH_MILLIS = 5_000;
     static final long REPEAT_MILLIS = 1_000;
-    static final long AFTER_FAILURE_MILLIS = 600_000;
+    /// Doubles with each further failure, because an attempt may interrupt a service.
+    static final long AFTER_FAILURE_MILLIS = 60_000;
+    private static final long MAX_AFTER_FAILURE_MILLIS = 3_600_000;
 
     private final NodeName self;
-    private Optional<Refusal> refusal = Optional.empty();
-    /// The incarnation for which this planner has asked for a drain; 0: none.
-    private long draining;
+    /// When each voter last refused [#refusedIncarnation].
+    private final SortedMap<NodeName, Long> refusals = new TreeMap<>();
+    private long refusedIncarnation;
+    /// The node's pause state when this planner last asked for a drain.
+    private Optional<PauseState> requestedFrom = Optional.empty();
     private long notBefore = Long.MIN_VALUE;
     private long drainNotBefore = Long.MIN_VALUE;
+    private long retryMillis = AFTER_FAILURE_MILLIS;
     private boolean shuttingDown;
-
-    private record Refusal(NodeName voter, long incarnation, long heardAt) {
-        String reason() {
-            return "voter " + voter + " refuses to renew its lease";
-        }
-    }
 
     public sealed interface Action {
         record Propose(Command command) implements Action {}
@@ -52,9 +52,15 @@ public final class ReplacementPlanner {
     }
 
     public void refused(NodeName voter, long incarnation, long now) {
-        // With several voters, the warning keeps naming the first.
-        if (current(incarnation, now).filter(known -> !known.voter().equals(voter)).isEmpty()) {
-            refusal = Optional.of(new Refusal(voter, incarnation, now));
+        if (incarnation > refusedIncarnation) {
+            refusedIncarnation = incarnation;
+            refusals.clear();
+            requestedFrom = Optional.empty();
+            drainNotBefore = Long.MIN_VALUE;
+            retryMillis = AFTER_FAILURE_MILLIS;
+        }
+        if (incarnation == refusedIncarnation) {
+            refusals.put(voter, now);
         }
     }
 
@@ -63,60 +69,74 @@ public final class ReplacementPlanner {
         shuttingDown = true;
     }
 
+    /// The voters that refuse the incarnation, by name.
+    public List<NodeName> refusingVoters(long incarnation, long now) {
+        return refusals.keySet().stream()
+                .filter(voter -> incarnation == refusedIncarnation && now - refusals.get(voter) < FRESH_MILLIS)
+                .toList();
+    }
+
     public Optional<String> warning(long incarnation, long now) {
-        return current(incarnation, now).map(known -> known.reason()
-                + ", so it survives one failure fewer; it rejoins as soon as other nodes can take all its groups");
+        return reason(incarnation, now).map(reason -> reason
+                + ", so it survives fewer failures; it rejoins as soon as the cluster can spare it");
     }
 
     /// An action that has no effect is repeated.
     public Optional<Action> next(State state, long incarnation, long now) {
         var node = state.node(self).filter(own -> own.life().equals(new Life.Up(incarnation)));
-        if (node.isEmpty() || shuttingDown || now < notBefore || !Feature.SUSPENSION.isIn(state)) {
+        if (node.isEmpty() || incarnation != refusedIncarnation || shuttingDown || now < notBefore
+                || !Feature.SUSPENSION.isIn(state)) {
             return Optional.empty();
         }
-        var action = decide(state, node.get(), current(incarnation, now), now);
+        var reason = reason(incarnation, now);
+        var action = node.get().pauseState().paused().isPresent()
+                ? whilePaused(state, node.get(), reason)
+                : drain(state, node.get(), reason, now);
         if (action.isPresent()) {
             notBefore = now + REPEAT_MILLIS;
         }
         return action;
     }
 
-    private Optional<Action> decide(State state, Node node, Optional<Refusal> refused, long now) {
-        var paused = node.pauseState().paused();
-        if (refused.isPresent() && paused.isPresent() && state.groups().countOwnedBy(self) == 0) {
-            return Optional.of(new Action.GiveUp(refused.get().reason()));
+    private Optional<Action> whilePaused(State state, Node node, Optional<String> reason) {
+        if (reason.isPresent() && state.groups().countOwnedBy(self) == 0) {
+            return Optional.of(new Action.GiveUp(reason.get()));
         }
-        if (draining == node.life().last() && Shutdown.isMarked(state, node)) {
-            boolean running = paused.flatMap(Paused::drain).filter(Drain::isRunning).isPresent();
-            if (refused.isPresent() && running) {
-                return Optional.empty();
-            }
-            drainNotBefore = now + AFTER_FAILURE_MILLIS;
-            return Optional.of(new Action.Propose(new Command.ResumeNode(self, Command.ResumeNode.Back.STAY)));
+        // The log does not end a drain that is marked as a shutdown.
+        boolean abandoned = requestedFrom.isPresent() && Shutdown.isMarked(state, node)
+                && (reason.isEmpty() || node.pauseState().draining().isEmpty());
+        return abandoned
+                ? Optional.of(new Action.Propose(new Command.ResumeNode(self, Command.ResumeNode.Back.STAY)))
+                : Optional.empty();
+    }
+
+    private Optional<Action> drain(State state, Node node, Optional<String> reason, long now) {
+        if (requestedFrom.filter(before -> !before.equals(node.pauseState())).isPresent()) {
+            // The node was resumed in the same incarnation, so the drain has failed or was cancelled.
+            requestedFrom = Optional.empty();
+            drainNotBefore = now + retryMillis;
+            retryMillis = Math.min(2 * retryMillis, MAX_AFTER_FAILURE_MILLIS);
         }
-        if (refused.isEmpty() || paused.isPresent() || now < drainNotBefore || !canLeave(state)) {
+        if (reason.isEmpty() || now < drainNotBefore || !mayDrain(state, node)) {
             return Optional.empty();
         }
-        draining = node.life().last();
-        return Optional.of(new Action.Propose(new Command.DrainNode(self, refused.get().reason(), Optional.empty(),
-                false, false, Drain.MOST_PARALLEL, true)));
+        requestedFrom = Optional.of(node.pauseState());
+        boolean typed = Feature.SAFE_REJOINS.isIn(state);
+        return Optional.of(new Action.Propose(new Command.DrainNode(self, reason.get(), Optional.empty(), false, false,
+                Drain.MOST_PARALLEL, !typed,
+                typed ? Command.DrainNode.Condition.FOR_REJOIN : Command.DrainNode.Condition.NONE)));
     }
 
-    /// One node at a time, so that two of them do not count on each other.
-    private boolean canLeave(State state) {
-        return state.nodes().values().stream().noneMatch(other -> other.isUp() && Shutdown.isMarked(state, other))
-                && state.nodes().get(self).maintenance().isEmpty()
-                && state.groups().ownedBy(self).allMatch(group -> canMove(state, group));
+    /// Below [Feature#SAFE_REJOINS] the drain counts as a shutdown, which may cost a copy its last writes.
+    private boolean mayDrain(State state, Node node) {
+        boolean supported = Feature.SAFE_REJOINS.isIn(state)
+                ? !LeaseRefusals.of(state, node).isEmpty()
+                : state.groups().ownedBy(self).noneMatch(group -> group.name().isChild());
+        return supported && new RejoinSafety(state, node).obstacles().isEmpty();
     }
 
-    private boolean canMove(State state, Group group) {
-        return group.spec().startsByItself() && group.holds().maintenance().isEmpty()
-                && !group.hasOutsideService() && group.holds().locked().isEmpty()
-                && StartOrder.firstNotOnline(state, group.spec()).isEmpty()
-                && Placement.best(state, group.name(), group.spec(), List.of(self)).isPresent();
-    }
-
-    private Optional<Refusal> current(long incarnation, long now) {
-        return refusal.filter(known -> known.incarnation() == incarnation && now - known.heardAt() < FRESH_MILLIS);
+    private Optional<String> reason(long incarnation, long now) {
+        return Optional.of(refusingVoters(incarnation, now)).filter(voters -> !voters.isEmpty())
+                .map(voters -> LeaseRefusals.refuse(voters) + " to renew its lease");
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /// Decides whether the cluster can spare a node. Every node that is drained, down, silent or shutting down is absent.
 public final class DrainSafety {
-    private static final int MAX_OBSTACLES = 10;
+    static final int MAX_OBSTACLES = 10;
 
     private final State state;
     private final NodeName node;
@@ -32,17 +32,22 @@ public final class DrainSafety {
 
     /// Why a drain has to wait; empty if it may begin.
     public List<Message> obstacles() {
+        return allObstacles().limit(MAX_OBSTACLES).toList();
+    }
+
+    /// A reboot and a [rejoin][RejoinSafety] wait for these too.
+    Stream<Message> allObstacles() {
         var voters = state.membership().wanted().isPresent() || !state.membership().voters().previous().isEmpty()
                 ? Optional.of(MessageCode.VOTERS_ARE_CHANGING.of())
                 : quorum();
-        return Stream.concat(voters.stream(), onlineGroups().flatMap(group -> obstacle(group).stream()))
-                .limit(MAX_OBSTACLES).toList();
+        return Stream.concat(voters.map(Stream::of).orElseGet(this::refusedLeases),
+                onlineGroups().flatMap(group -> obstacle(group).stream()));
     }
 
     /// Nodes reboot one at a time even if the cluster could spare two, because the first may not return.
     public List<Message> rebootObstacles() {
         var self = state.nodes().get(node);
-        if (!self.isUp() || Shutdown.isMarked(state, self)) {
+        if (!self.isUp() || Shutdown.isMarked(state, self) || self.pauseState().endsWithRejoin()) {
             // A node that has just restarted is about to resume itself, which would give another node the turn.
             return List.of(MessageCode.NODE_IS.of(node, absence(self).orElseThrow()));
         }
@@ -81,6 +86,18 @@ public final class DrainSafety {
                 .toList();
         return Optional.of(MessageCode.QUORUM_NEEDS_NODE.of(state.majority(), remaining,
                 absent.isEmpty() ? Message.none() : MessageCode.REMARK.of(MessageCode.CLAUSES.join(absent))));
+    }
+
+    /// A drained node that owns nothing loses nothing with its lease.
+    private Stream<Message> refusedLeases() {
+        return LeaseRefusals.refusedNodes(state).stream()
+                .filter(other -> !other.name().equals(node)
+                        && (isPresent(other) || state.groups().countOwnedBy(other.name()) > 0)
+                        && state.voters().contains(node) && !LeaseRefusals.of(state, other).contains(node)
+                        && LeaseRefusals.spareVoters(state, other, voter -> !voter.name().equals(node)
+                                && (isPresent(voter) || voter.name().equals(other.name()))) < 0)
+                .map(other -> MessageCode.LEASE_NEEDS_NODE.of(other.name(), node,
+                        MessageCode.ALL_OF.join(LeaseRefusals.of(state, other))));
     }
 
     private Optional<Message> obstacle(Group group) {
@@ -171,7 +188,7 @@ public final class DrainSafety {
         return absence(other).isEmpty();
     }
 
-    private static Optional<Message> absence(Node other) {
+    static Optional<Message> absence(Node other) {
         return Verdicts.life(other).map(Finding::words).or(() -> Verdicts.silence(other))
                 .or(() -> other.pauseState().paused().map(paused -> MessageCode.IS_PAUSED.of(paused.words())));
     }

@@ -18,8 +18,15 @@ public final class Majority {
                 .count() >= state.majority();
     }
 
-    /// How many more voters may fail before the quorum is lost.
+    /// How many more voters may fail before the quorum is lost, or a node that works loses its lease.
     public static int failuresTolerated(State state) {
+        return Math.max(0, LeaseRefusals.refusedNodes(state).stream()
+                .mapToInt(node -> LeaseRefusals.spareVoters(state, node, Majority::votes))
+                .reduce(spareVotes(state), Math::min));
+    }
+
+    /// How many more voters may fail before the quorum is lost.
+    public static int spareVotes(State state) {
         return Math.max(0, (int) state.nodes().values().stream().filter(Majority::votes).count() - state.majority());
     }
 

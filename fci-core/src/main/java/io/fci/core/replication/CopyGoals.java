@@ -1,6 +1,7 @@
 package io.fci.core.replication;
 
 import io.fci.core.placement.AdoptionCheck;
+import io.fci.core.placement.RebuildSafety;
 import io.fci.core.placement.Switchover;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyPosition;
@@ -35,7 +36,7 @@ public final class CopyGoals {
         return new CopyGoal(task, replication.secret(), peers,
                 !replication.isAdopted() && CopyStates.policy(group).dataFrom().equals(self)
                         && AdoptionCheck.passes(state, group),
-                owns ? "" : replication.term().run(), replication.copy(self).discard().orElse(""),
+                owns ? "" : replication.term().run(), RebuildSafety.erasable(state, group, self).orElse(""),
                 replication.adoption().filter(adoption -> !adoption.discardUnlogged()).isPresent(),
                 !owns && isNeeded(state, group, self), PostgresGoal.of(state, group, self, owns),
                 replication.acknowledged().filter(_ -> !CopyStates.policy(group).asynchronous())

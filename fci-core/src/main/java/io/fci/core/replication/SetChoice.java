@@ -1,5 +1,6 @@
 package io.fci.core.replication;
 
+import io.fci.core.placement.RebuildSafety;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.Group;
@@ -41,6 +42,11 @@ public final class SetChoice {
         if (choice.standbys().noneMatch(choice::isAbsent)) {
             choice.standbys().filter(slow).forEach(choice::drop);
         }
+        // A rebuild goes last and alone, so that it counts on no copy that is leaving or slow.
+        if (choice.members.equals(group.replication().members()) && choice.standbys().noneMatch(slow)) {
+            choice.standbys().filter(node -> RebuildSafety.awaitsDrop(state, group, node)
+                    && RebuildSafety.obstacle(state, group, node).isEmpty()).forEach(choice::drop);
+        }
         ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf).filter(mayJoin).forEach(choice::join);
         return choice.members;
     }
@@ -67,7 +73,8 @@ public final class SetChoice {
         var replication = group.replication();
         long remaining = members.keySet().stream().filter(other -> !other.equals(node))
                 // A copy that is to be rebuilt will soon acknowledge nothing.
-                .filter(other -> replication.copy(other).discard().isEmpty())
+                .filter(other -> replication.copy(other).discard().isEmpty()
+                        || RebuildSafety.awaitsDrop(state, group, other))
                 .filter(other -> replication.copy(other).isInSync() || !replication.copy(node).isInSync()).count();
         if (remaining >= CopyStates.minCopies(state, group)) {
             members.remove(node);

@@ -8,6 +8,7 @@ import io.fci.core.command.Command;
 import io.fci.core.placement.CopyEligibility;
 import io.fci.core.placement.Finding;
 import io.fci.core.placement.MemberOffers;
+import io.fci.core.placement.RebuildSafety;
 import io.fci.core.placement.Switchover;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.ChildGroups;
@@ -94,14 +95,26 @@ final class CopyOverrides {
         }
         var next = (copy.isKept() ? copy.as(Copy.Membership.NONE, "") : copy).withDiscard(dataId);
         if (!next.equals(copy)) {
+            var ordered = group.withReplication(group.replication().with(node, next));
             requireOtherStandbys(turn.state(), group, node);
             requireCloneablePrimary(turn.state(), group, node);
-            turn.put(group.withReplication(group.replication().with(node, next)));
+            requireSpare(turn.state(), ordered, node);
+            turn.put(ordered);
             CopyRules.event(turn, Event.Severity.WARNING, EventCode.COPY_REBUILDING, group, node,
                     MessageCode.COPY_REBUILD_ORDERED);
             // A copy whose server cannot start is the usual reason for this request.
             FailurePolicy.clear(turn, new Command.ClearFailures(group.name().on(node), Optional.empty()));
         }
+    }
+
+    /// Also for a copy that does not run: it still has every commit, and a failover may need it.
+    private static void requireSpare(State state, Group ordered, NodeName node) {
+        RebuildSafety.obstacle(state, ordered, node).ifPresent(why -> {
+            var code = why.is(MessageCode.DATA_NEEDS_NODE)
+                    ? MessageCode.REFUSE_COPY_NEEDED
+                    : MessageCode.REFUSE_REBUILD_NOW;
+            throw Refused.because(WOULD_DISRUPT, code.of(node, why), "node", node.value());
+        });
     }
 
     private static void requireCloneablePrimary(State state, Group group, NodeName node) {
@@ -113,7 +126,7 @@ final class CopyOverrides {
                 });
     }
 
-    /// Commits would wait for the whole clone. If the copy does not run, they are waiting already.
+    /// Commits would wait for the whole clone.
     private static void requireOtherStandbys(State state, Group group, NodeName node) {
         var standbys = ChildGroups.of(state, group).stream().map(ChildGroups::nodeOf)
                 .filter(each -> CopyStates.isCurrentStandby(state, group, each)

@@ -8,7 +8,9 @@ import io.fci.core.command.Command;
 import io.fci.core.command.Refusal;
 import io.fci.core.command.Remedy;
 import io.fci.core.placement.DrainSafety;
+import io.fci.core.placement.LeaseRefusals;
 import io.fci.core.placement.Placement;
+import io.fci.core.placement.RejoinSafety;
 import io.fci.core.placement.Shutdown;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.Drain;
@@ -32,6 +34,7 @@ import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.PauseState;
 import io.fci.core.state.PauseState.Paused;
 import io.fci.core.state.Sorted;
+import io.fci.core.status.GroupStates;
 import io.fci.core.status.PlannedLosses;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +59,8 @@ public final class DrainRules {
         // A reboot undoes only its own drain, so it leaves an operator's as it is.
         var paused = before.filter(_ -> reboot).orElseGet(() -> new Paused(c.reason(), turn.principal(),
                 before.map(Paused::since).orElse(turn.now()), before.map(Paused::sinceWall).orElse(turn.wall()),
-                before.flatMap(Paused::drain), c.shutdown(), reboot));
+                before.flatMap(Paused::drain), c.shutdown(), reboot,
+                c.condition() == Command.DrainNode.Condition.FOR_REJOIN));
         if (c.keepGroups()) {
             if (node.pauseState().draining().isPresent()) {
                 end(turn, node.withPauseState(paused), paused, Status.FAILED,
@@ -113,7 +117,8 @@ public final class DrainRules {
 
     private static void requireSafe(Turn turn, Command.DrainNode c) {
         var voters = turn.state().voters();
-        if (c.condition() != Command.DrainNode.Condition.NONE && voters.contains(c.node())
+        if (c.condition() != Command.DrainNode.Condition.NONE && c.condition() != Command.DrainNode.Condition.FOR_REJOIN
+                && voters.contains(c.node())
                 && voters.size() == turn.state().majority() && turn.state().membership().wanted().isEmpty()) {
             throw Refused.because(Refusal.Reason.WOULD_LOSE_QUORUM,
                     "a cluster with fewer than three voters can spare none of them; add a node or a witness", "node",
@@ -124,12 +129,20 @@ public final class DrainRules {
             case NONE -> List.<Message>of();
             case WHEN_SAFE -> safety.obstacles();
             case FOR_REBOOT -> safety.rebootObstacles();
+            case FOR_REJOIN -> rejoinObstacles(turn, node(turn, c.node()));
         };
         if (!obstacles.isEmpty()) {
             throw Refused.because(Refusal.Reason.NODE_NEEDED,
                     MessageCode.REFUSE_NODE_NEEDED.of(c.node(), MessageCode.CLAUSES.join(obstacles)), "node",
                     c.node().value());
         }
+    }
+
+    private static List<Message> rejoinObstacles(Turn turn, Node node) {
+        if (LeaseRefusals.of(turn.state(), node).isEmpty()) {
+            throw Refused.because(Refusal.Reason.STALE, "no voter refuses the lease of node " + node.name());
+        }
+        return new RejoinSafety(turn.state(), node).obstacles();
     }
 
     private static void requireSensible(Turn turn, Command.DrainNode c) {
@@ -206,7 +219,17 @@ public final class DrainRules {
             node.pauseState().draining().ifPresent(drain -> advance(turn, node, drain));
             node.pauseState().paused().filter(paused -> isDoneAtLast(turn, node, paused))
                     .ifPresent(paused -> end(turn, node, paused, Status.DONE, Optional.empty()));
+            if (isRejoinOver(turn, node(turn, node.name()))) {
+                resume(turn, new Command.ResumeNode(node.name(), Command.ResumeNode.Back.STAY));
+            }
         }
+    }
+
+    /// The node has a lease that no voter refuses, or cannot become empty. Its stopped copies must then start again.
+    private static boolean isRejoinOver(Turn turn, Node node) {
+        return node.pauseState().endsWithRejoin() && node.isUp() && (LeaseRefusals.of(turn.state(), node).isEmpty()
+                || (node.pauseState().draining().isEmpty() && !isEmpty(turn, node))
+                || turn.state().groups().ownedBy(node.name()).anyMatch(group -> GroupStates.stuck(group).isPresent()));
     }
 
     /// It had failed, and what was left has gone since.

@@ -126,6 +126,9 @@ public final class NodeReports {
             throw Refused.because(INVALID_FIELD, "node " + node + " reports more than " + MOST_CONCERNS
                     + " warnings, or one of more than " + LONGEST_CONCERN + " characters");
         }
+        if (conditions.refusedBy().size() > MOST_CONCERNS) {
+            throw Refused.because(INVALID_FIELD, "node " + node + " reports more than " + MOST_CONCERNS + " refusals");
+        }
         requireNetworks(node, conditions.isolatedNetworks());
     }
 

@@ -8,21 +8,28 @@ import java.util.Optional;
 /// @param exits resources that exited during maintenance and still count as online
 /// @param isolatedNetworks networks that the node cannot reach although their links are up
 /// @param warnings none below [Feature#TYPED_WARNINGS]; read them with [NodeWarning#of]
-public record Conditions(List<Exit> exits, List<String> isolatedNetworks, List<NodeWarning> warnings) {
+/// @param refusedBy the voters that refuse the node's incarnation; none below [Feature#SAFE_REJOINS]
+public record Conditions(List<Exit> exits, List<String> isolatedNetworks, List<NodeWarning> warnings,
+        List<NodeName> refusedBy) {
     public static final Conditions NONE = new Conditions(List.of(), List.of());
 
     public Conditions {
         exits = List.copyOf(exits);
         isolatedNetworks = List.copyOf(isolatedNetworks);
         warnings = List.copyOf(warnings);
+        refusedBy = List.copyOf(refusedBy);
     }
 
     public Conditions(List<Exit> exits, List<String> isolatedNetworks) {
-        this(exits, isolatedNetworks, List.of());
+        this(exits, isolatedNetworks, List.of(), List.of());
     }
 
     public Conditions withWarnings(List<NodeWarning> next) {
-        return new Conditions(exits, isolatedNetworks, next);
+        return new Conditions(exits, isolatedNetworks, next, refusedBy);
+    }
+
+    public Conditions withRefusedBy(List<NodeName> voters) {
+        return new Conditions(exits, isolatedNetworks, warnings, voters);
     }
 
     /// @param details from the resource agent, such as "process 4711 exited with status 0"

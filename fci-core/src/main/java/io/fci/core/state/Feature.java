@@ -208,7 +208,11 @@ public enum Feature {
     /// Copies report their [LocalState], and a request that would lose it is refused unless it accepts that.
     PLANNED_LOSSES(6),
     /// A restart may keep the primary on its node, and a requested start waits for the last primary.
-    RESTARTS_IN_PLACE(6);
+    RESTARTS_IN_PLACE(6),
+    /// A node reports the voters that refuse its lease, and replaces it after a safe drain that ends by itself.
+    SAFE_REJOINS(6),
+    /// A rebuild erases a copy that a failover may need only while the primary serves and the set can spare it.
+    CHECKED_REBUILDS(6);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -39,13 +39,19 @@ public enum MessageCode {
     /// Copies that lack acknowledged commits, or have lost ones.
     HAS_REVERTED_COPY, COPY_REVERTED, HAS_LOST_COMMITS, COPY_HAS_LOST_COMMITS, WRITES_LOST,
     /// What a planned change would lose.
-    REFUSE_PLANNED_LOSS, LOSES_UNLOGGED_TABLES, LOSES_LOGICAL_SLOTS, CHANGES_ACCESS_RULES,
+    REFUSE_PLANNED_LOSS, SWITCHOVER_WOULD, LOSES_UNLOGGED_TABLES, LOSES_LOGICAL_SLOTS, CHANGES_ACCESS_RULES,
     /// Delays of a start.
     START_AWAITS_PREFERRED, AFTER_ELECTION, STARTS_AFTER_DOWNTIME,
     /// Why a safe drain waits.
     REFUSE_NODE_NEEDED, QUORUM_NEEDS_NODE, VOTERS_ARE_CHANGING, IS_REBOOTING, DATA_NEEDS_NODE, COPY_IS_CATCHING_UP,
     /// The same, for a group on every node or one that the drain has moved.
     RUNS_NOWHERE_ELSE,
+    /// The same, for refused leases.
+    LEASE_NEEDS_NODE, IS_IN_MAINTENANCE, WOULD_NOT_RESTART, CANNOT_BE_STOPPED, KEPT_ONLY_IN_MEMORY, HAS_NO_OTHER_NODE,
+    /// The remedies for a refused lease.
+    AWAIT_REJOIN, FINISH_DRAIN_TO_REJOIN, AWAIT_OR_DRAIN_TO_REJOIN, REMOVE_REJOIN_OBSTACLES,
+    /// Why a rebuild waits or is refused.
+    PRIMARY_DOES_NOT_SERVE, REFUSE_COPY_NEEDED, REFUSE_REBUILD_NOW,
     /// Why a lease was suspended or has ended.
     LOSS_UNKNOWN, LOSS_NO_QUORUM, LOSS_MACHINE_PAUSED, LOSS_CLOCK_STOPPED, LOSS_NO_FIRST_LEASE,
     /// The same, for a decision.

@@ -20,16 +20,17 @@ public sealed interface PauseState {
     /// @param drain moving away what it owns; empty: what it owns stays
     /// @param shutdown the node paused itself to shut down; false below [Feature#TYPED_NODE_STATUS]
     /// @param untilReboot the node resumes itself after its next boot
+    /// @param untilRejoin the node drains itself to replace a refused incarnation, and the log resumes it afterwards
     record Paused(String reason, String by, long since, long sinceWall, Optional<Drain> drain, boolean shutdown,
-            boolean untilReboot)
+            boolean untilReboot, boolean untilRejoin)
             implements
                 PauseState {
         public Paused asShutdown() {
-            return new Paused(reason, by, since, sinceWall, drain, true, untilReboot);
+            return new Paused(reason, by, since, sinceWall, drain, true, untilReboot, untilRejoin);
         }
 
         public Paused withDrain(Drain next) {
-            return new Paused(reason, by, since, sinceWall, Optional.of(next), shutdown, untilReboot);
+            return new Paused(reason, by, since, sinceWall, Optional.of(next), shutdown, untilReboot, untilRejoin);
         }
 
         /// "by anna: kernel update", to follow "it is paused".
@@ -45,6 +46,10 @@ public sealed interface PauseState {
 
     default boolean endsWithReboot() {
         return paused().filter(Paused::untilReboot).isPresent();
+    }
+
+    default boolean endsWithRejoin() {
+        return paused().filter(Paused::untilRejoin).isPresent();
     }
 
     /// The drain that is still under way.

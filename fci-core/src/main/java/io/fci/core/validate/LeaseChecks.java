@@ -28,6 +28,15 @@ public record LeaseChecks(NodeName from, NodeName to, int port) {
                 .measured((double) silentMillis, (double) limit, "ms"), loss(Math.max(sent, missed), missed, timing));
     }
 
+    /// For a lease that the peer refuses. Its refusals are replies, so the path works.
+    public List<CheckResult> refused() {
+        var message = "voter " + to + " refuses to renew the lease of " + from;
+        return List.of(CheckId.LEASE_PORT.failure(subject(), "UDP port " + port + " answers, but " + message,
+                "Wait until " + from + " rejoins by itself; fci status says what it waits for. Restarting FCI on "
+                        + from + " also ends the refusal."),
+                CheckId.LOSS.skipped(subject(), message));
+    }
+
     /// For a node without a lease, whose guard sends probes instead of renewals.
     public List<CheckResult> probing(boolean answered) {
         return answered

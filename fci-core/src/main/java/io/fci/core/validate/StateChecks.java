@@ -1,6 +1,8 @@
 package io.fci.core.validate;
 
+import io.fci.core.placement.LeaseRefusals;
 import io.fci.core.placement.Majority;
+import io.fci.core.placement.RejoinSafety;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.Feature;
@@ -60,11 +62,20 @@ public record StateChecks(NodeName self, State state, boolean quorum) {
         var verdict = tolerated == 0 && designed > 0
                 ? Verdict.FAILURE
                 : tolerated == 0 || tolerated < designed ? Verdict.WARNING : Verdict.PASS;
+        var refused = tolerated < Majority.spareVotes(state) ? LeaseRefusals.refusedNodes(state) : List.<Node>of();
+        var cause = refused.isEmpty()
+                ? Majority.missing(state, List.of())
+                : refused.stream().map(node -> LeaseRefusals.risk(state, node)).collect(Collectors.joining("; "));
+        var remedy = designed > 0 ? "Bring the missing nodes back." : "Use at least three nodes for high availability.";
         return CheckId.TOLERANCE.result(verdict, CLUSTER,
                 "the cluster tolerates " + (tolerated == 0 ? "no further" : tolerated + " more") + " voter failure"
-                        + (tolerated > 1 ? "s" : "") + "; " + Majority.missing(state, List.of()),
-                designed > 0 ? "Bring the missing nodes back." : "Use at least three nodes for high availability.")
+                        + (tolerated > 1 ? "s" : "") + "; " + cause,
+                refused.isEmpty() ? remedy : refusalRemedy(refused.getFirst()))
                 .measured(tolerated, (double) Math.max(1, designed), "nodes");
+    }
+
+    private String refusalRemedy(Node node) {
+        return "To end the refusal, " + Wording.of(new RejoinSafety(state, node).remedy()) + ".";
     }
 
     private CheckResult versions(Map<NodeName, String> versions) {
@@ -128,7 +139,8 @@ public record StateChecks(NodeName self, State state, boolean quorum) {
                     .or(node::quiet).map(why -> CheckId.HEALTH.failure(node.name(), why, remedy))
                     .orElseGet(() -> node.concerns().isEmpty()
                             ? CheckId.HEALTH.pass(node.name(), "is up and reports no warnings")
-                            : CheckId.HEALTH.warning(node.name(), String.join("; ", node.concerns()), remedy));
+                            : CheckId.HEALTH.warning(node.name(), String.join("; ", node.concerns()),
+                                    LeaseRefusals.of(state, node).isEmpty() ? remedy : refusalRemedy(node)));
         };
     }
 }

@@ -58,6 +58,23 @@ public final class Wording {
             case DATA_NEEDS_NODE -> "{0} needs {1} of its other copies to be up to date, and has {2}";
             case COPY_IS_CATCHING_UP -> "the copy of {0} on {1} has not caught up yet";
             case RUNS_NOWHERE_ELSE -> "{0} is online on no other available node";
+            case LEASE_NEEDS_NODE -> "the lease of {0} needs {1} until {0} has rejoined, because it is refused by {2}";
+            case IS_IN_MAINTENANCE -> "is in maintenance{0}";
+            case WOULD_NOT_RESTART -> "{0} would not start again: {1}";
+            case CANNOT_BE_STOPPED -> "{0} of {1} cannot be stopped";
+            case KEPT_ONLY_IN_MEMORY -> "the kept copy of {0} on {1} has its data only in memory";
+            case HAS_NO_OTHER_NODE -> "{0} can run on no other node";
+            case AWAIT_REJOIN -> "wait until {0} has drained itself and rejoined";
+            case FINISH_DRAIN_TO_REJOIN -> "finish 'fci drain {0}' or run 'fci resume {0}', so that it can rejoin";
+            case AWAIT_OR_DRAIN_TO_REJOIN -> "wait until {0} rejoins by itself; if this lasts, run 'fci drain {0}' and,"
+                    + " once it has rejoined, 'fci resume {0}'";
+            case REMOVE_REJOIN_OBSTACLES -> "remove what keeps {0} from rejoining by itself ({1}), or run"
+                    + " 'systemctl restart fci' on {0} when its groups may stop";
+            case PRIMARY_DOES_NOT_SERVE -> "{0} has no primary that is known to serve";
+            case REFUSE_COPY_NEEDED -> "the in-sync copy on {0} is not erased: {1}; first bring another standby in"
+                    + " sync, or lower min_copies";
+            case REFUSE_REBUILD_NOW -> "the copy on {0} is not erased, because a failover may need it: {1}; repeat"
+                    + " this when the primary serves";
             case COPY_DISCARDED -> "its rebuild was requested";
             case COPY_STOPPED -> "it was not running as a standby";
             case COPY_DATA_REPLACED -> "its data was lost or had to be rebuilt";
@@ -120,6 +137,7 @@ public final class Wording {
                 "the copy of {0} on {1} takes over, although its position is {2} bytes before that of an"
                         + " acknowledged write";
             case REFUSE_PLANNED_LOSS -> "this would {0}; or accept the loss with 'discard' in the group's definition";
+            case SWITCHOVER_WOULD -> "a planned switchover would {0}";
             case LOSES_UNLOGGED_TABLES -> "empty the unlogged tables of {0}: make them logged, or truncate them";
             case LOSES_LOGICAL_SLOTS ->
                 "leave the logical slots of {0} ({1}) behind on {2}: declare them under 'slots',"

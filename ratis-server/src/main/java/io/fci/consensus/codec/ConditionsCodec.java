@@ -16,6 +16,7 @@ final class ConditionsCodec {
         }
         conditions.warnings()
                 .forEach(warning -> out.addWarningsBuilder().setKind(warning.kind().name()).setText(warning.text()));
+        conditions.refusedBy().forEach(voter -> out.addRefusedBy(voter.value()));
         return out.build();
     }
 
@@ -25,7 +26,8 @@ final class ConditionsCodec {
             place.known(exit);
             return new Conditions.Exit(SpecCodec.GROUP.apply(exit.getGroup(), place.in("group")),
                     SpecCodec.RESOURCE.apply(exit.getResource(), place.in("resource")), exit.getDetails());
-        }), in.getIsolatedNetworksList(), at.list("warnings", in.getWarningsList(), ConditionsCodec::decode));
+        }), in.getIsolatedNetworksList(), at.list("warnings", in.getWarningsList(), ConditionsCodec::decode),
+                at.list("refused_by", in.getRefusedByList(), SpecCodec.NODE));
     }
 
     private static NodeWarning decode(SpecProto.Conditions.Warning in, At at) {

@@ -47,6 +47,7 @@ final class PauseStateCodec {
                 .setBy(paused.by())
                 .setShutdown(paused.shutdown())
                 .setUntilReboot(paused.untilReboot())
+                .setUntilRejoin(paused.untilRejoin())
                 .setSince(paused.since())
                 .setSinceWall(paused.sinceWall());
         paused.drain().map(PauseStateCodec::encode).ifPresent(out::setDrain);
@@ -58,7 +59,7 @@ final class PauseStateCodec {
         return new PauseState.Paused(in.getReason(), in.getBy(), at.natural("since", in.getSince()),
                 at.natural("since_wall", in.getSinceWall()),
                 at.optional("drain", in.hasDrain(), in.getDrain(), PauseStateCodec::decode), in.getShutdown(),
-                in.getUntilReboot());
+                in.getUntilReboot(), in.getUntilRejoin());
     }
 
     private static StateProto.Drain encode(Drain drain) {
@@ -104,6 +105,7 @@ final class PauseStateCodec {
                     case NONE -> EntryProto.DrainNode.Condition.CONDITION_UNSPECIFIED;
                     case WHEN_SAFE -> EntryProto.DrainNode.Condition.WHEN_SAFE;
                     case FOR_REBOOT -> EntryProto.DrainNode.Condition.FOR_REBOOT;
+                    case FOR_REJOIN -> EntryProto.DrainNode.Condition.FOR_REJOIN;
                 })
                 .setForce(c.force())
                 .setMaxParallel(c.maxParallel());
@@ -119,6 +121,7 @@ final class PauseStateCodec {
                     case CONDITION_UNSPECIFIED -> Command.DrainNode.Condition.NONE;
                     case WHEN_SAFE -> Command.DrainNode.Condition.WHEN_SAFE;
                     case FOR_REBOOT -> Command.DrainNode.Condition.FOR_REBOOT;
+                    case FOR_REJOIN -> Command.DrainNode.Condition.FOR_REJOIN;
                     case UNRECOGNIZED -> throw at.in("condition").wrong("unknown value " + in.getConditionValue());
                 });
     }

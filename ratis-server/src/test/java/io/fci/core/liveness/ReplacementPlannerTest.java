@@ -1,5 +1,6 @@
 package io.fci.core.liveness;
 
+import static io.fci.core.liveness.ReplacementPlanner.AFTER_FAILURE_MILLIS;
 import static io.fci.core.liveness.ThreeNodeLog.N1;
 import static io.fci.core.liveness.ThreeNodeLog.N2;
 import static io.fci.core.liveness.ThreeNodeLog.N3;
@@ -7,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.command.Command;
 import io.fci.core.liveness.ReplacementPlanner.Action;
+import io.fci.core.state.Conditions;
+import io.fci.core.state.Feature;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.Ownership.Intent;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -17,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ReplacementPlannerTest {
     private static final Command.Terms TERMS = new Command.Terms("upgrade", OptionalLong.empty());
 
-    private final ThreeNodeLog log = new ThreeNodeLog();
+    private ThreeNodeLog log = new ThreeNodeLog();
     private final ReplacementPlanner planner = new ReplacementPlanner(N1);
     private long now;
 
@@ -65,7 +69,46 @@ class ReplacementPlannerTest {
     }
 
     @Test
-    void theDrainEndsWithTheRefusal() {
+    void theLogEndsTheDrainWithTheRefusal() {
+        log.create("orders", N1, N2);
+        decide(refusedAgain());
+        now += ReplacementPlanner.FRESH_MILLIS;
+        assertThat(planner.refusingVoters(log.incarnation(N1), now)).isEmpty();
+        reportRefusals();
+        assertThat(log.node(N1).pauseState().paused()).isEmpty();
+    }
+
+    @Test
+    void aCancelledDrainIsRepeatedEverLater() {
+        log.create("orders", N1, N2);
+        decide(refusedAgain());
+        for (long wait : List.of(AFTER_FAILURE_MILLIS, 2 * AFTER_FAILURE_MILLIS)) {
+            log.decide(new Command.ResumeNode(N1, Command.ResumeNode.Back.STAY));
+            assertThat(refusedAgain()).isEmpty();
+            now += wait - 2 * ReplacementPlanner.REPEAT_MILLIS;
+            assertThat(refusedAgain()).isEmpty();
+            decide(refusedAgain());
+        }
+    }
+
+    @Test
+    void aNewDaemonFinishesTheRejoin() {
+        decide(refusedAgain());
+        var next = new ReplacementPlanner(N1);
+        next.refused(N3, log.incarnation(N1), now);
+        assertThat(next.next(log.state(), log.incarnation(N1), now)).containsInstanceOf(Action.GiveUp.class);
+    }
+
+    @Test
+    void everyRefusingVoterIsNamed() {
+        planner.refused(N3, log.incarnation(N1), now);
+        planner.refused(N2, log.incarnation(N1), now);
+        assertThat(planner.warning(log.incarnation(N1), now)).get().asString().startsWith("voters n2 and n3 refuse ");
+    }
+
+    @Test
+    void atLevel5TheNodeEndsTheDrainWithTheRefusal() {
+        log = new ThreeNodeLog(5);
         log.create("orders", N1, N2);
         decide(refusedAgain());
         now += ReplacementPlanner.FRESH_MILLIS;
@@ -97,7 +140,15 @@ class ReplacementPlannerTest {
     private Optional<Action> refusedAgain() {
         now += ReplacementPlanner.REPEAT_MILLIS;
         planner.refused(N3, log.incarnation(N1), now);
+        reportRefusals();
         return planner.next(log.state(), log.incarnation(N1), now);
+    }
+
+    private void reportRefusals() {
+        if (Feature.SAFE_REJOINS.isIn(log.state())) {
+            log.decide(new Command.ReportConcerns(N1, log.incarnation(N1), List.of(),
+                    Optional.of(Conditions.NONE.withRefusedBy(planner.refusingVoters(log.incarnation(N1), now)))));
+        }
     }
 
     private void decide(Optional<Action> action) {
