@@ -2,6 +2,7 @@ package io.fci.consensus;
 
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
+import io.fci.core.health.LogFaults;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.time.BackgroundTask;
@@ -53,6 +54,11 @@ public interface Journal extends AutoCloseable {
     /// Why no majority comes back by itself, and the way out, in one sentence; empty: one may.
     default Optional<String> obstacle() {
         return Optional.empty();
+    }
+
+    /// What this node knows of restored voters and their effects. Never waits for another node.
+    default LogFaults logFaults() {
+        return LogFaults.NONE;
     }
 
     /// The cluster time in milliseconds that an entry would be stamped with now, if this node leads; else a guess.

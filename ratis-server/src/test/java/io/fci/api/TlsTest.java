@@ -131,7 +131,8 @@ class TlsTest {
         var forward = new ForwardService(config.clusterId().toString(),
                 proposal -> CompletableFuture.completedFuture(new Decision.NotAppended("not asked", false)),
                 () -> PeerClient.Log.NONE,
-                _ -> CompletableFuture.completedFuture(false), _ -> CompletableFuture.completedFuture(true));
+                _ -> CompletableFuture.completedFuture(false), _ -> CompletableFuture.completedFuture(true),
+                report -> report);
         var namesake = authority.issue("namesake", "n1", "127.0.0.9", Duration.ofDays(90));
         try (var server = start(config, Credentials.read(config, new SystemClock()), List.of(forward))) {
             assertThat(hears(channel(server.port(), node, Optional.of(anna)))).isEqualTo("PERMISSION_DENIED");

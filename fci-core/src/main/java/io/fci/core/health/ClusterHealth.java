@@ -37,6 +37,7 @@ public record ClusterHealth(Verdict verdict, List<Problem> problems) {
     /// @param groups selects the groups whose problems count
     public static ClusterHealth of(Survey survey, LocalView view, Predicate<GroupName> groups) {
         var all = new ArrayList<Problem>();
+        view.logFaults().contradictions().forEach(contradiction -> all.add(contradiction.problem()));
         if (view.contact() instanceof Contact.NoQuorum lost) {
             all.add(noQuorum(survey.state(), view, lost));
         }
@@ -69,6 +70,14 @@ public record ClusterHealth(Verdict verdict, List<Problem> problems) {
                 ? "check the fci service and its log on each voter, and the network between them"
                 : "start " + Majority.list(missing, "or") + ", or repair the network; only if too many voters are gone"
                         + " for good, see 'fci help recover'";
+        var faults = view.logFaults();
+        if (faults.contradictionOf(view.node()).isPresent()) {
+            cause = ": its Raft log contradicts the cluster's";
+            remedy = "resolve the contradiction first";
+        } else if (faults.deadlock().isPresent()) {
+            cause = ": " + faults.deadlock().get().cause();
+            remedy = faults.deadlock().get().remedy();
+        }
         return new Problem(ProblemCode.NO_QUORUM, Subject.CLUSTER,
                 lost.silentMillis() < 0 ? Problem.UNKNOWN : view.wall() - lost.silentMillis(),
                 view.node() + " cannot reach a quorum" + votes + cause, remedy);

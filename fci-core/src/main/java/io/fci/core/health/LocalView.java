@@ -7,7 +7,12 @@ import java.util.Optional;
 /// What the answering node knows beyond the replicated state.
 ///
 /// @param suspension why its lease is suspended; empty if it is not
-public record LocalView(NodeName node, long clusterTime, long wall, Contact contact, Optional<Suspension> suspension) {
+public record LocalView(NodeName node, long clusterTime, long wall, Contact contact, Optional<Suspension> suspension,
+        LogFaults logFaults) {
+    public LocalView(NodeName node, long clusterTime, long wall, Contact contact, Optional<Suspension> suspension) {
+        this(node, clusterTime, wall, contact, suspension, LogFaults.NONE);
+    }
+
     /// Whether the node's state is the cluster's.
     public sealed interface Contact {
         record Current() implements Contact {}

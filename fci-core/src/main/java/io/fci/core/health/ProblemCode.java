@@ -6,6 +6,8 @@ public enum ProblemCode {
     NO_QUORUM(Severity.CRITICAL),
     /// The groups of the answering node are [frozen](concepts.md#pauses). Other nodes do not know this.
     LEASE_SUSPENDED(Severity.CRITICAL),
+    /// A voter has committed changes that the cluster [lost through a restored voter](backup.md#undone-changes).
+    LOG_CONTRADICTED(Severity.CRITICAL),
     /// A second machine has the identity of a member.
     DUPLICATE_NODE(Severity.WARNING),
     /// A member has no lease.

@@ -51,7 +51,7 @@ public final class HealthSource {
         var survey = survey(state);
         var suspension = lease.suspension().map(each -> new LocalView.Suspension(each.why(), each.elapsedMillis()));
         return ClusterHealth.of(survey, new LocalView(self, consensus.clusterTime(), clock.wallMillis(),
-                confirmed ? new Contact.Current() : contact(), suspension), groups);
+                confirmed ? new Contact.Current() : contact(), suspension, consensus.journal().logFaults()), groups);
     }
 
     private Contact contact() {

@@ -47,6 +47,7 @@ import io.fci.consensus.ratis.workaround.NoMetrics;
 import io.fci.consensus.ratis.workaround.Reconnecting;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
+import io.fci.core.health.LogFaults;
 import io.fci.core.placement.Handover;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -99,6 +100,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
     private final Duties duties;
     private final LogApplier applier;
     private final LogPositions positions;
+    private final LogComparison comparison;
     private final RoleSwitch role;
     private final GroupCommit groupCommit;
     private final Forwarder forwarder;
@@ -148,9 +150,10 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
         this.positions = new LogPositions(network, timing, clock);
         var context = new ReplicaContext(config, network, timing, clock, snapshotEvery, applier, this.duties,
                 this.fatal);
-        this.role = new RoleSwitch(context, positions::voterVersion);
-        this.groupCommit = new GroupCommit(this::append, this::state, threads);
         this.peers = new Peers(network, threads, clock);
+        this.comparison = new LogComparison(context, peers, this::seenLeadership, threads);
+        this.role = new RoleSwitch(context, positions::voterVersion, comparison);
+        this.groupCommit = new GroupCommit(this::append, this::state, threads);
         this.upgrade = new Upgrade(config.node(), this, peers::levels, this.fatal::because);
         this.help = new PeerHelp(config, peers, this::state, clock);
         this.forwarder = peers.forwarder();
@@ -229,7 +232,8 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
             unlock();
             throw e;
         }
-        maintenance.scheduleOn(scheduler, stalls::isStalled);
+        maintenance.scheduleOn(scheduler, stalls::isStalled, comparison::isContradicted);
+        scheduler.watchEvery(LogComparison.EVERY_MILLIS, comparison::poll);
         scheduler.connectionsEvery(Reconnecting.EVERY_MILLIS, this::followLeader);
         scheduler.peersEvery(OneWay.EVERY_MILLIS, oneWay);
         scheduler.peersEvery(LostLogs.EVERY_MILLIS, lostLogs);
@@ -300,7 +304,7 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
                 ? groupCommit.offer(proposal)
                 : CompletableFuture.completedFuture(
                         new Decision.NotAppended("node " + config.node() + " does not lead", true)),
-                this::log, elections::startOver, node -> peers.reaches(node, forwarder));
+                this::log, elections::startOver, node -> peers.reaches(node, forwarder), comparison::answer);
     }
 
     /// Admit nodes of the cluster only.
@@ -406,9 +410,13 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
 
     @Override
     public Leadership leadership() {
-        var seen = role.leadership();
+        var seen = seenLeadership();
         // Heartbeats still arrive, but they no longer show that the state is current.
         return isStalledAlone() ? new Leadership(seen.leader(), seen.mine(), seen.term(), -1) : seen;
+    }
+
+    private Leadership seenLeadership() {
+        return role.leadership();
     }
 
     /// Whether the other nodes commit entries that this one cannot write, so that its state may be outdated.
@@ -428,9 +436,15 @@ public final class RaftJournal implements Journal, Elections, RaftVoters {
                 .map(text -> "node " + config.node() + " " + text)
                 .or(() -> stalls.ownStall().map(why -> "on node " + config.node() + ", " + why + "; try another node"))
                 .or(lostLogs::known)
+                .or(() -> logFaults().obstacle(config.node()))
                 .or(() -> MemberList.mismatch(state(), config.nodes().keySet().stream().map(NodeName::value).toList())
                         .filter(_ -> !role.votersMayChange())
                         .map(text -> "node " + config.node() + " may not reach the leader, because " + text));
+    }
+
+    @Override
+    public LogFaults logFaults() {
+        return comparison.faults();
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.fci.consensus.ratis.support.Causes;
 import io.fci.consensus.ratis.support.RaftIds;
 import io.fci.consensus.ratis.workaround.Campaigns;
 import io.fci.consensus.ratis.workaround.CommitRecord;
+import io.fci.consensus.ratis.workaround.HistoryGuard;
 import io.fci.consensus.ratis.workaround.LastContact;
 import io.fci.consensus.ratis.workaround.LocalHostLookup;
 import io.fci.consensus.ratis.workaround.LogRecovery;
@@ -79,6 +80,7 @@ final class RatisServer {
     private final Replica replica;
     private final DataMarker marker;
     private final LogRecovery recovery;
+    private final HistoryGuard history;
     private final boolean voter;
     private final AtomicLong calls = new AtomicLong();
     private final Campaigns campaigns;
@@ -90,9 +92,10 @@ final class RatisServer {
     private final MemberResolver resolver;
 
     private RatisServer(ReplicaContext context, RaftServer server, ClientId client, Replica replica,
-            LogRecovery recovery, MemberResolver resolver, boolean voter) {
+            LogRecovery recovery, HistoryGuard history, MemberResolver resolver, boolean voter) {
         var timing = context.timing();
         this.recovery = recovery;
+        this.history = history;
         this.resolver = resolver;
         this.marker = new DataMarker(context.config());
         this.voter = voter;
@@ -141,7 +144,8 @@ final class RatisServer {
     /// The caller holds the lock of the data directory.
     ///
     /// @param firstVote asked when this node has never voted, or its log is a copy
-    static RatisServer start(ReplicaContext context, String raftId, FirstVote firstVote) throws CannotStart {
+    static RatisServer start(ReplicaContext context, String raftId, FirstVote firstVote,
+            HistoryGuard.Comparison comparison) throws CannotStart {
         requirePort(context);
         RatisInternals.verify();
         // When the port is taken Ratis would end the process by itself, without a word that helps.
@@ -160,7 +164,9 @@ final class RatisServer {
         var group = RaftGroupId.valueOf(config.peerId());
         var parameters = RatisSettings.parameters(context.network(), voter);
         var resolver = new MemberResolver(context.network());
+        var history = new HistoryGuard(marker.log(), recovery, comparison, voter);
         PromptGrpc.setRecovery(parameters, recovery);
+        PromptGrpc.setHistoryGuard(parameters, history);
         PromptGrpc.setResolver(parameters, resolver);
         PromptGrpc.setHeartbeats(parameters, follower -> HeartbeatLimit.of(config.profile(),
                 context.applier().current().state(), RaftIds.nodeOf(follower)));
@@ -180,6 +186,7 @@ final class RatisServer {
                     .build();
             server.start();
             ReplayCache.allowEviction(server.getDivision(group).getRaftLog(), recovery.lastClosedIndex());
+            history.start(server.getDivision(group));
         } catch (IOException | RuntimeException e) {
             resolver.close();
             throw cannotStart(config, e, server);
@@ -187,7 +194,7 @@ final class RatisServer {
         if (voter) {
             marker.joined();
         }
-        return new RatisServer(context, server, client, replica, recovery, resolver, voter);
+        return new RatisServer(context, server, client, replica, recovery, history, resolver, voter);
     }
 
     /// [FirstVote] asks the known members. A managed node without its member file knows none, and would hear no objection.
@@ -260,6 +267,12 @@ final class RatisServer {
 
     LogRecovery recovery() {
         return recovery;
+    }
+
+    /// Makes durable what this node and its peers have acknowledged.
+    void syncAcknowledgements() throws IOException {
+        recovery.sync();
+        history.savePeers();
     }
 
     /// Ratis triggers snapshots by the number of entries only, and does not know when a background write has finished.
@@ -458,6 +471,11 @@ final class RatisServer {
     }
 
     void close() throws IOException {
+        try {
+            history.savePeers();
+        } catch (IOException e) {
+            LOG.warn("Could not record what the other voters have acknowledged: error={}", Causes.sentence(e));
+        }
         try (resolver; recovery) {
             server.close();
         }

@@ -27,7 +27,8 @@ final class ReplicaMaintenance {
     }
 
     /// @param diskStalled a replica that waits for its disk is not hung
-    void scheduleOn(JournalScheduler scheduler, BooleanSupplier diskStalled) {
+    /// @param contradicted no leader could feed this replica
+    void scheduleOn(JournalScheduler scheduler, BooleanSupplier diskStalled, BooleanSupplier contradicted) {
         var clock = context.clock();
         var life = new LifeWatch(role::life, context.fatal()::because);
         scheduler.watchEvery(LifeWatch.EVERY_MILLIS, () -> {
@@ -48,7 +49,8 @@ final class ReplicaMaintenance {
         scheduler.peersEvery(LeaderWatch.EVERY_MILLIS, unlessCatchingUp(new LeaderWatch(role::leadership, () -> {
             var server = role.server();
             // The stall is the cause, and another leader would not help.
-            return !diskStalled.getAsBoolean() && server.isPresent() && help.fed(server.get());
+            return !diskStalled.getAsBoolean() && !contradicted.getAsBoolean() && server.isPresent()
+                    && help.fed(server.get());
         }, clock)));
     }
 
@@ -66,7 +68,7 @@ final class ReplicaMaintenance {
 
     private void syncWatermark(RatisServer server) {
         try {
-            server.recovery().sync();
+            server.syncAcknowledgements();
         } catch (IOException e) {
             context.fatal().because(Fatal.Kind.DISK_FAILED, "the Raft log cannot be written: " + Causes.sentence(e));
         }

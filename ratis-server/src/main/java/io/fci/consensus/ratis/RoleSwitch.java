@@ -44,6 +44,7 @@ final class RoleSwitch implements Runnable {
     private final StreamedSnapshot saved;
     private final LongSupplier reportedVersion;
     private final ReplicaSupervisor supervisor;
+    private final LogComparison comparison;
 
     /// This node has never used a Raft ID with a higher version. Set by the first barrier if the disk does not say it.
     private final AtomicLong usedUpTo = new AtomicLong(UNKNOWN);
@@ -58,7 +59,8 @@ final class RoleSwitch implements Runnable {
     private long openedNanos;
 
     /// @param reportedVersion the highest voter version that another node has reported
-    RoleSwitch(ReplicaContext context, LongSupplier reportedVersion) {
+    RoleSwitch(ReplicaContext context, LongSupplier reportedVersion, LogComparison comparison) {
+        this.comparison = comparison;
         this.config = context.config();
         this.context = context;
         this.applier = context.applier();
@@ -107,6 +109,10 @@ final class RoleSwitch implements Runnable {
     }
 
     private void step() {
+        if (comparison.keepsLog()) {
+            setStreaming(stream.isPresent() && !comparison.isContradicted());
+            return;
+        }
         // Read before the state, which is then at least as new.
         boolean current = upToDate;
         var state = applier.current().state();
@@ -228,13 +234,14 @@ final class RoleSwitch implements Runnable {
 
     private void open(String id, RatisServer.FirstVote firstVote) throws CannotStart {
         raftId = Optional.of(id);
-        server = Optional.of(RatisServer.start(context, id, firstVote));
+        server = Optional.of(RatisServer.start(context, id, firstVote, comparison));
         openedNanos = context.clock().monotonicNanos();
     }
 
     private void closeRatis() throws IOException {
         var present = server;
         server = Optional.empty();
+        comparison.closed();
         if (present.isPresent()) {
             present.get().close();
             context.watcher().notLeading();

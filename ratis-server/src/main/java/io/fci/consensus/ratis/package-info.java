@@ -20,6 +20,18 @@
 /// - Rejected: letting an empty node found a cluster by itself. Two could do so. Only `fci init` founds one, under a
 ///   new ID, and a file-defined cluster needs all nodes for its first start.
 ///
+/// ## The peers detect a restored disk
+///
+/// Nothing on a restored disk shows the restore. So each voter records the last committed entry that it has seen each
+/// other voter store, and members compare their logs after a start and while they have no leader (`LogComparison`). If
+/// no running member knew, two histories exist. Members tell them apart by the times of their events, because both
+/// sides may have used the same terms and indexes.
+///
+/// - Rejected: recording acknowledgements in the log. Each record would need another acknowledgement.
+/// - Rejected: letting restored voters vote once all voters run. Entries that only they had would be lost silently, and
+///   their epochs issued again; a recovery skips those.
+/// - Rejected: letting the intact voter win. The others may have run groups under their own history for days.
+///
 /// ## FCI decides when leadership moves
 ///
 /// - gets no messages from its own guard. Transfers leadership: immediately.
@@ -52,7 +64,7 @@
 ///
 /// - Rejected: the Ratis record after each commit. It doubles the writes on every disk and delays the next entry.
 /// - Rejected: no record at all. A node that starts alone would show the state as of its last snapshot.
-/// - Cost: a node that starts alone may not show the last half second of changes.
+/// - Cost: a node that starts alone may not show the last half second of changes, unless its watermark has them.
 ///
 /// ## Raft's timeouts stay below the wait for a lease
 ///

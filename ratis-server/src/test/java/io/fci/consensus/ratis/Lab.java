@@ -152,6 +152,11 @@ public final class Lab implements AutoCloseable {
         return lab;
     }
 
+    /// Nodes that start from now on answer no peer on their API port. Like an earlier release, they compare no logs.
+    void closeApiPorts() {
+        api = (_, _, _) -> () -> {};
+    }
+
     public Wires wires() {
         return wires.orElseThrow();
     }

@@ -19,12 +19,14 @@ import io.fci.proto.journal.ForwardProto.Reply;
 import io.fci.proto.journal.ForwardProto.StartOverReply;
 import io.fci.proto.journal.ForwardProto.StartOverRequest;
 import io.fci.transport.ClusterIdCheck;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /// Takes the proposals of peers. Whoever may call it can propose anything in anyone's name: the server that carries it
 /// must admit nodes of the cluster only.
@@ -36,19 +38,22 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
     private final Supplier<PeerClient.Log> log;
     private final Function<String, CompletableFuture<Boolean>> startOver;
     private final Function<String, CompletableFuture<Boolean>> reaches;
+    private final UnaryOperator<LogReport> compare;
 
     /// @param decide answers at once that it does not when this node does not lead; bounded in what it lets wait
     /// @param log what this node says of its own log
     /// @param startOver has another node elected than this one and the named one; bounded in time
     /// @param reaches whether this node can connect to the named one; bounded in time
+    /// @param compare answers another member's report with this node's
     public ForwardService(String clusterId, Function<Proposal, CompletableFuture<Decision>> decide,
             Supplier<PeerClient.Log> log, Function<String, CompletableFuture<Boolean>> startOver,
-            Function<String, CompletableFuture<Boolean>> reaches) {
+            Function<String, CompletableFuture<Boolean>> reaches, UnaryOperator<LogReport> compare) {
         this.clusterId = clusterId;
         this.decide = decide;
         this.log = log;
         this.startOver = startOver;
         this.reaches = reaches;
+        this.compare = compare;
     }
 
     @Override
@@ -62,6 +67,22 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
             case BEGINS -> HistoryReply.Log.LOG_BEGINS;
             case SOME -> HistoryReply.Log.LOG_SOME;
         }).build());
+        response.onCompleted();
+    }
+
+    @Override
+    public void compareLogs(ForwardProto.LogReport request, StreamObserver<ForwardProto.LogReport> response) {
+        if (ClusterIdCheck.rejects(clusterId, request.getClusterId(), response)) {
+            return;
+        }
+        final LogReport theirs;
+        try {
+            theirs = LogReport.decode(request);
+        } catch (IllegalArgumentException e) {
+            response.onError(Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
+            return;
+        }
+        response.onNext(compare.apply(theirs).encode(clusterId));
         response.onCompleted();
     }
 

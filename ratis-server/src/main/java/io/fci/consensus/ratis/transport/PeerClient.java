@@ -53,6 +53,18 @@ public final class PeerClient implements AutoCloseable {
         }
     }
 
+    /// Sends this node's report. Blocks for at most a second.
+    ///
+    /// @return the other node's; empty if it does not answer, or runs an earlier release
+    Optional<LogReport> compare(LogReport own) {
+        try {
+            return Optional.of(LogReport.decode(ForwardGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS).compareLogs(own.encode(clusterId))));
+        } catch (StatusRuntimeException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
     /// The highest feature level that it knows; empty: it cannot be reached. Blocks for at most a second.
     public OptionalInt level() {
         return level(channel, clusterId, ANSWER_MILLIS);

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// The other nodes of the cluster, and the questions that nodes ask each other. Safe for use by any thread; questions block for seconds at
@@ -81,6 +82,15 @@ public final class Peers implements AutoCloseable {
     /// What the other voters say of their logs.
     public SortedMap<NodeName, Log> logs() {
         return askAll(voters(), PeerClient::ask);
+    }
+
+    /// Exchanges reports with these nodes, and passes on each answer as soon as it arrives.
+    public void compare(List<NodeName> nodes, LogReport own, Consumer<LogReport> answers) {
+        askAll(nodes, other -> {
+            var answer = other.compare(own);
+            answer.ifPresent(answers);
+            return answer;
+        });
     }
 
     /// Who says that it cannot connect to this node.

@@ -51,7 +51,8 @@ public final class Admission implements GrpcServices.Customizer, ServerIntercept
     public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
             ServerCallHandler<Q, A> next) {
         if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
-            return refused(call, "this port is for traffic between nodes; clients must use the API port");
+            return refused(call, Status.PERMISSION_DENIED,
+                    "this port is for traffic between nodes; clients must use the API port");
         }
         // Without TLS there are no names to go by, and the node file says `insecure`.
         var session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
@@ -59,7 +60,7 @@ public final class Admission implements GrpcServices.Customizer, ServerIntercept
             return next.startCall(call, headers);
         }
         if (!isMember(session)) {
-            return refused(call, notAMember(session));
+            return refused(call, Status.PERMISSION_DENIED, notAMember(session));
         }
         var admitted = new MemberCall<>(call, session);
         var listener = admitted.guard(next.startCall(admitted, headers));
@@ -78,8 +79,8 @@ public final class Admission implements GrpcServices.Customizer, ServerIntercept
         return "'" + NodeCertificates.nameOf(session) + "' is not a node of this cluster";
     }
 
-    private static <Q, A> ServerCall.Listener<Q> refused(ServerCall<Q, A> call, String why) {
-        call.close(Status.PERMISSION_DENIED.withDescription(why), new Metadata());
+    static <Q, A> ServerCall.Listener<Q> refused(ServerCall<Q, A> call, Status status, String why) {
+        call.close(status.withDescription(why), new Metadata());
         return new ServerCall.Listener<>() {
         };
     }

@@ -31,8 +31,10 @@ public final class LogRecovery implements AutoCloseable {
     private final LogWatermark watermark;
     private final VoteFloor floor;
     private final long lastClosedIndex;
+    private final long intactCommitIndex;
 
-    private LogRecovery(LogWatermark watermark, VoteFloor floor, long lastClosedIndex) {
+    private LogRecovery(LogWatermark watermark, VoteFloor floor, long lastClosedIndex, long intactCommitIndex) {
+        this.intactCommitIndex = intactCommitIndex;
         this.watermark = watermark;
         this.floor = floor;
         this.lastClosedIndex = lastClosedIndex;
@@ -89,7 +91,7 @@ public final class LogRecovery implements AutoCloseable {
         var watermark = new LogWatermark(current.resolveSibling("acknowledged"), boot);
         if (!new TermAndVote(current).exists()) {
             var empty = TermIndex.INITIAL_VALUE;
-            return new LogRecovery(watermark, new VoteFloor(empty, empty, -1, peers, false), -1);
+            return new LogRecovery(watermark, new VoteFloor(empty, empty, -1, peers, false), -1, -1);
         }
         try {
             return recover(current, peers, watermark);
@@ -127,7 +129,7 @@ public final class LogRecovery implements AutoCloseable {
         watermark.advance(last.getTerm(), last.getIndex(), commitIndex);
         boolean discarded = last.getIndex() < 0 && wasDiscarded(current, required);
         return new LogRecovery(watermark, new VoteFloor(last, required, commitIndex, peers, discarded),
-                repair.lastClosedIndex());
+                repair.lastClosedIndex(), mark.entry().compareTo(last) > 0 ? -1 : mark.commitIndex());
     }
 
     /// The files of an earlier repair end before the entry.
@@ -191,6 +193,16 @@ public final class LogRecovery implements AutoCloseable {
     /// The last index in a closed segment at the start.
     public long lastClosedIndex() {
         return lastClosedIndex;
+    }
+
+    /// The last index that was applied before the start; -1 if the log is damaged.
+    long intactCommitIndex() {
+        return intactCommitIndex;
+    }
+
+    /// The last entry that this node may have acknowledged, even if it has lost it.
+    TermIndex acknowledged() {
+        return watermark.entry();
     }
 
     VoteFloor floor() {

@@ -35,6 +35,7 @@ final class LogWatermark implements AutoCloseable {
     private boolean dirty;
     private boolean closed;
     private volatile boolean directorySynced;
+    private volatile TermIndex entry = TermIndex.INITIAL_VALUE;
 
     /// @param commitIndex the highest index that is known to be committed, or -1
     /// @param exact no later entry was acknowledged
@@ -91,6 +92,12 @@ final class LogWatermark implements AutoCloseable {
         index = newIndex;
         commitIndex = newCommitIndex;
         dirty = true;
+        entry = TermIndex.valueOf(newTerm, newIndex);
+    }
+
+    /// The last one that this process has recorded. Does not wait for a stalled write.
+    TermIndex entry() {
+        return entry;
     }
 
     /// Does not block writers.

@@ -3,6 +3,7 @@ package io.fci.consensus.ratis.workaround;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -17,12 +18,21 @@ import org.apache.ratis.server.leader.LogAppender;
 /// On the wire it is the same, so nodes of all releases share a log.
 public final class PromptGrpc implements RpcType {
     private static final String RECOVERY = LogRecovery.class.getName();
+    private static final String HISTORY = HistoryGuard.class.getName();
     private static final String HEARTBEATS = Heartbeats.class.getName();
     private static final String RESOLVER = MemberResolver.class.getName();
 
     /// Connects the transport that Ratis creates from these parameters to the watermark and the vote floor.
     public static void setRecovery(Parameters parameters, LogRecovery recovery) {
         parameters.put(RECOVERY, recovery, LogRecovery.class);
+    }
+
+    public static void setHistoryGuard(Parameters parameters, HistoryGuard guard) {
+        parameters.put(HISTORY, guard, HistoryGuard.class);
+        // gRPC calls the interceptors that are added later first, so a caller is authenticated before it learns more.
+        var admission = GrpcConfigKeys.Server.servicesCustomizer(parameters);
+        GrpcConfigKeys.Server.setServicesCustomizer(parameters,
+                (builder, types) -> admission.customize(builder.intercept(guard.unlessContradicted()), types));
     }
 
     /// Lets the transport find members at their present addresses.
@@ -49,13 +59,14 @@ public final class PromptGrpc implements RpcType {
     @Override
     public RpcFactory newFactory(Parameters parameters) {
         var recovery = Optional.ofNullable(parameters.get(RECOVERY, LogRecovery.class));
+        var history = Optional.ofNullable(parameters.get(HISTORY, HistoryGuard.class));
         var resolver = Optional.ofNullable(parameters.get(RESOLVER, MemberResolver.class));
         var heartbeats = Optional.ofNullable(parameters.get(HEARTBEATS, Heartbeats.class))
                 .orElse(_ -> Optional.empty());
         return new GrpcFactory(parameters) {
             @Override
             public GrpcServices newRaftServerRpc(RaftServer server) {
-                return new SafeTransport(server, recovery, resolver, super::newRaftServerRpc);
+                return new SafeTransport(server, recovery, history, resolver, super::newRaftServerRpc);
             }
 
             @Override

@@ -6,6 +6,7 @@ import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -24,19 +25,21 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 
-/// Places [SafeAppends] and [SafeVotes] between the Ratis server and its gRPC transport, in both directions.
+/// Places [SafeAppends], [SafeVotes] and the [HistoryGuard] between the Ratis server and its gRPC transport.
 final class SafeTransport implements GrpcServices {
     private final SafeAppends appends;
     private final VoteRequests voteRequests = new VoteRequests();
     private final SafeVotes votes;
+    private final Optional<HistoryGuard> history;
     private final Optional<MemberResolver> resolver;
     private final GrpcServices grpc;
 
     /// @param transport creates the gRPC transport that delivers incoming calls to the given server
-    SafeTransport(RaftServer server, Optional<LogRecovery> recovery, Optional<MemberResolver> resolver,
-            Function<RaftServer, GrpcServices> transport) {
+    SafeTransport(RaftServer server, Optional<LogRecovery> recovery, Optional<HistoryGuard> history,
+            Optional<MemberResolver> resolver, Function<RaftServer, GrpcServices> transport) {
         this.appends = new SafeAppends(server, recovery);
-        this.votes = new SafeVotes(server, recovery.map(LogRecovery::floor), voteRequests);
+        this.votes = new SafeVotes(server, recovery.map(LogRecovery::floor), history, voteRequests);
+        this.history = history;
         this.resolver = resolver;
         this.grpc = transport.apply(intercept(server));
     }
@@ -54,10 +57,9 @@ final class SafeTransport implements GrpcServices {
                             requireRecipient(server, arguments[0]);
                         }
                         return switch (method.getName()) {
-                            case "appendEntriesAsync" -> appends.append((AppendEntriesRequestProto) arguments[0]);
+                            case "appendEntriesAsync" -> append((AppendEntriesRequestProto) arguments[0]);
                             case "requestVote" -> votes.answer((RequestVoteRequestProto) arguments[0]);
-                            case "installSnapshot" ->
-                                appends.installSnapshot((InstallSnapshotRequestProto) arguments[0]);
+                            case "installSnapshot" -> receiveSnapshot((InstallSnapshotRequestProto) arguments[0]);
                             case "startLeaderElection" -> startElection((StartLeaderElectionRequestProto) arguments[0]);
                             default -> method.invoke(server, arguments);
                         };
@@ -65,6 +67,20 @@ final class SafeTransport implements GrpcServices {
                         throw e.getCause();
                     }
                 });
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+        if (history.isPresent()) {
+            history.get().admit(request);
+        }
+        return appends.append(request);
+    }
+
+    private InstallSnapshotReplyProto receiveSnapshot(InstallSnapshotRequestProto request) throws IOException {
+        if (history.isPresent()) {
+            history.get().admit(request);
+        }
+        return appends.installSnapshot(request);
     }
 
     /// Ratis answers a request for any ID. A leader would then count the acknowledgements of a node's old log for the

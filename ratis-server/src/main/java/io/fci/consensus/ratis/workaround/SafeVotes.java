@@ -14,14 +14,16 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
 
-/// Lets a vote count only if it is durable and respects the [VoteFloor]. This applies to a candidate's vote for itself
-/// too. Ratis renames the file with the vote into place without syncing the directory.
+/// Lets a vote count only if it is durable and respects the [VoteFloor] and the [HistoryGuard]. This applies to a
+/// candidate's vote for itself too. Ratis renames the file with the vote into place without syncing the directory.
 final class SafeVotes {
     private final RaftServer server;
     private final Optional<VoteFloor> floor;
+    private final Optional<HistoryGuard> history;
     private final VoteRequests requests;
 
-    SafeVotes(RaftServer server, Optional<VoteFloor> floor, VoteRequests requests) {
+    SafeVotes(RaftServer server, Optional<VoteFloor> floor, Optional<HistoryGuard> history, VoteRequests requests) {
+        this.history = history;
         this.server = server;
         this.requests = requests;
         this.floor = floor;
@@ -34,8 +36,11 @@ final class SafeVotes {
     /// Answers another node's request.
     RequestVoteReplyProto answer(RequestVoteRequestProto request) throws IOException {
         var division = division(request);
-        StartingVoter.activate(division);
         var header = request.getServerRequest();
+        if (history.isPresent()) {
+            history.get().admitElection(header.getRequestorId().toStringUtf8());
+        }
+        StartingVoter.activate(division);
         report(header.getRequestorId(), request.getCandidateLastEntry());
         // Ratis refuses a candidate without a log, unless its own log is empty too.
         boolean admitted = admits(request.getCandidateLastEntry());
@@ -51,7 +56,16 @@ final class SafeVotes {
         if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
             syncTermAndVote(division);
         }
-        return countingDespiteEmptyLog(reply);
+        return countingDespiteEmptyLog(countingDespiteDamage(reply));
+    }
+
+    /// A candidate ignores a voter whose log ends too early. One that votes by its floor knows what it has lost. The
+    /// candidate has that entry itself, so its own floor learns nothing false.
+    private RequestVoteReplyProto countingDespiteDamage(RequestVoteReplyProto reply) {
+        return floor.isPresent() && reply.getServerReply().getSuccess() && reply.getLastEntry().getTerm() > 0
+                ? reply.toBuilder()
+                        .setLastEntry(floor.get().orHigher(TermIndex.valueOf(reply.getLastEntry())).toProto()).build()
+                : reply;
     }
 
     /// A candidate ignores the vote of a node without a log, which might have forgotten what it acknowledged. A node
@@ -64,6 +78,13 @@ final class SafeVotes {
 
     /// Sends this node's request. A node below its floor sends it too, because the reply has the peer's last entry.
     RequestVoteReplyProto request(RequestVoteRequestProto request, GrpcServices transport) throws IOException {
+        var peer = request.getServerRequest().getReplyId().toStringUtf8();
+        var required = TermIndex.INITIAL_VALUE;
+        if (history.isPresent()) {
+            history.get().admitElection(peer);
+            // Before the request, because the peer may acknowledge more after its reply.
+            required = history.get().requiredOf(peer);
+        }
         var synced = request.getPreVote() ? CompletableFuture.completedFuture(null) : syncAsync(division(request));
         var reply = requests.send(division(request), request, transport);
         if (reply.hasLastEntry()) {
@@ -73,12 +94,22 @@ final class SafeVotes {
             // Not a refusal: after a quorum of refusals Ratis would cancel the requests to the remaining peers.
             throw new IOException("this node cannot lead until it has recovered its lost log entries");
         }
+        if (reply.getServerReply().getSuccess() && endsBefore(reply.getLastEntry(), required)) {
+            history.orElseThrow().voteIgnored(peer);
+            throw new IOException(peer + " lacks committed entries that it once acknowledged");
+        }
         synced.join();
         return reply;
     }
 
+    /// Ratis judges the vote of an empty log itself; see [#countingDespiteEmptyLog].
+    private static boolean endsBefore(TermIndexProto lastEntry, TermIndex required) {
+        return lastEntry.getTerm() > 0 && TermIndex.valueOf(lastEntry).compareTo(required) < 0;
+    }
+
     boolean admits(TermIndexProto lastEntry) {
-        return floor.isEmpty() || floor.get().admits(TermIndex.valueOf(lastEntry));
+        return (history.isEmpty() || !history.get().isRestored())
+                && (floor.isEmpty() || floor.get().admits(TermIndex.valueOf(lastEntry)));
     }
 
     private void report(ByteString peer, TermIndexProto lastEntry) {

@@ -48,6 +48,11 @@ final class VoteFloor {
         return !active || candidateLastEntry.compareTo(floor) >= 0;
     }
 
+    /// The last entry with which this node votes.
+    synchronized TermIndex orHigher(TermIndex lastEntry) {
+        return active && floor.compareTo(lastEntry) > 0 ? floor : lastEntry;
+    }
+
     synchronized void peerReported(String peer, TermIndex lastEntry) {
         unreported.remove(peer);
         // A node that has discarded its log knows only the names of the voters.

@@ -6,6 +6,9 @@
 ///   Test: `LogRecoveryTest`. Relies on: file format and names: `SegmentedRaftLogOutputStream`, `LogSegmentStartEnd`.
 /// - Votes after losing the end of its log. Workaround: `LogWatermark`, `VoteFloor`. Test: `DamagedLogTest`. Relies on:
 ///   one term per segment: `SegmentedRaftLog`; last entry in vote replies: `LeaderElection`.
+/// - Counts the vote of a node whose disk was restored, and replaces committed entries with a snapshot. Workaround:
+///   `HistoryGuard`, `PeerAcknowledgements`, `VoteSuspension`. Test: `RestoredVoterTest`. Relies on: the commit indexes
+///   of all voters in each request; a commit index never passes the flush index: `RaftLogBase.updateCommitIndex`.
 /// - Appends outside the lock that checks the term. Workaround: `SafeAppends`. Test: `FollowerProtocolTest`. Relies on:
 ///   `RaftServerImpl` appends on the calling thread and synchronises on itself; the methods that
 ///   `GrpcServerProtocolService` calls.

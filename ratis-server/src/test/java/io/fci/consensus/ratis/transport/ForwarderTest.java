@@ -146,7 +146,8 @@ class ForwarderTest {
             throws IOException {
         var server = NettyServerBuilder.forAddress(new InetSocketAddress(HERE, port))
                 .addService(new ForwardService(cluster, decide, () -> PeerClient.Log.NONE,
-                        _ -> CompletableFuture.completedFuture(false), _ -> CompletableFuture.completedFuture(true)))
+                        _ -> CompletableFuture.completedFuture(false), _ -> CompletableFuture.completedFuture(true),
+                        report -> report))
                 .build()
                 .start();
         open.add(server::shutdownNow);

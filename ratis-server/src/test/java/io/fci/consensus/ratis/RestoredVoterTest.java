@@ -1,0 +1,379 @@
+package io.fci.consensus.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.consensus.ratis.storage.DataMarker;
+import io.fci.consensus.ratis.workaround.LogFiles;
+import io.fci.consensus.ratis.workaround.OfflineLog;
+import io.fci.consensus.ratis.workaround.PeerAcknowledgements;
+import io.fci.core.command.Outcome;
+import io.fci.core.health.LogFaults;
+import io.fci.core.health.LogFaults.Deadlock;
+import io.fci.core.state.GroupName;
+import io.fci.core.state.NodeName;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.FileUtils;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Real nodes, of which some return with an earlier state of their disk.
+@Tag("thorough")
+class RestoredVoterTest {
+    private static final NodeName N1 = Lab.NAMES.get(0);
+    private static final NodeName N2 = Lab.NAMES.get(1);
+    private static final NodeName N3 = Lab.NAMES.get(2);
+    /// Several election timeouts.
+    private static final long ELECTIONS_MILLIS = 3_000;
+
+    @TempDir
+    Path data;
+
+    private Lab lab;
+
+    @AfterEach
+    void stop() {
+        lab.close();
+        assertThat(lab.fatal).isEmpty();
+    }
+
+    @Test
+    void aRestoredVoterAndAStaleOneWaitForTheIntactOne() throws Exception {
+        lab = Lab.relaxed(data);
+        var snapshot = snapshot(N2);
+        createSeenBy(N3, N2, "before");
+        lab.kill(N3);
+        create("orders");
+        lab.killAll();
+        snapshot.restore();
+        start(N2, N3);
+        awaitDeadlock(new Deadlock.Restored(List.of(N2), List.of(N3), List.of(N1)), N2, N3);
+        assertThat(lab.node(N3).obstacle().orElseThrow()).contains("start n1", "'fci recover' on n3");
+        staysWithoutLeader(N2, N3);
+
+        lab.start(N1);
+        Lab.NAMES.forEach(node -> awaitGroup(node, "orders"));
+        createSeenBy(N3, N2, "caught-up");
+        lab.kill(N1);
+        lab.kill(N3);
+        lab.start(N3);
+        create("with-the-vote-of-n2");
+        assertThat(lab.node(N2).logFaults()).isEqualTo(LogFaults.NONE);
+    }
+
+    @Test
+    void aRestoredVoterLearnsItFromAMemberThatTheElectionDoesNotNeed() throws Exception {
+        lab = Lab.relaxed(data);
+        lab.kill(N3);
+        var snapshot = snapshot(N2);
+        createSeenBy(N1, N2, "orders");
+        lab.killAll();
+        snapshot.restore();
+        start(N1, N2);
+        awaitDeadlock(new Deadlock.Restored(List.of(N2), List.of(N1), List.of(N3)), N1, N2);
+        lab.kill(N1);
+        lab.start(N3);
+        awaitDeadlock(new Deadlock.Restored(List.of(N2), List.of(N3), List.of(N1)), N2, N3);
+        staysWithoutLeader(N2, N3);
+        lab.start(N1);
+        Lab.NAMES.forEach(node -> awaitGroup(node, "orders"));
+    }
+
+    @Test
+    void theVoteOfARestoredVoterThatCannotBeToldDoesNotCount() throws Exception {
+        lab = Lab.relaxed(data);
+        var snapshot = snapshot(N2);
+        createSeenBy(N3, N2, "before");
+        lab.killAll();
+        snapshot.restore();
+        lab.closeApiPorts();
+        start(N2, N3);
+        awaitDeadlock(new Deadlock.Restored(List.of(N2), List.of(N3), List.of(N1)), N3);
+        staysWithoutLeader(N2, N3);
+    }
+
+    @Test
+    void twoRestoredVotersNeedARecovery() throws Exception {
+        lab = Lab.relaxed(data);
+        var snapshots = List.of(snapshot(N1), snapshot(N2));
+        createSeenBy(N3, N1, "first");
+        createSeenBy(N3, N2, "second");
+        lab.killAll();
+        for (var snapshot : snapshots) {
+            snapshot.restore();
+        }
+        start(N3, N1, N2);
+        awaitDeadlock(new Deadlock.Restored(List.of(N1, N2), List.of(N3), List.of()), N1, N2, N3);
+        assertThat(lab.node(N1).obstacle().orElseThrow()).endsWith("; stop all nodes and run 'fci recover' on n3");
+    }
+
+    @Test
+    void aRestoredVoterCatchesUpFromARunningLeaderAndVotesAgain() throws Exception {
+        lab = Lab.relaxed(data);
+        var restored = lab.follower();
+        var snapshot = snapshot(restored);
+        var leader = lab.leader();
+        var other = Lab.NAMES.stream().filter(node -> !node.equals(leader) && !node.equals(restored)).findFirst();
+        createSeenBy(other.orElseThrow(), restored, "orders");
+        lab.kill(restored);
+        snapshot.restore();
+        lab.start(restored);
+        awaitGroup(restored, "orders");
+        createSeenBy(other.orElseThrow(), restored, "caught-up");
+        lab.kill(leader);
+        create("afterwards");
+    }
+
+    @Test
+    void aDamagedVoterStillVotesForANodeThatHasItsEntries() throws Exception {
+        lab = Lab.relaxed(data);
+        lab.kill(N1);
+        createSeenBy(N3, N2, "precious");
+        Lab.await("idle logs", () -> lab.endsWithACommitRecord(N2) && lab.endsWithACommitRecord(N3));
+        lab.killAll();
+        LogFiles.erase(lab.directory(N2, "current"), "precious", true);
+        start(N2, N3);
+        awaitGroup(N2, "precious");
+    }
+
+    @Test
+    void entriesThatWereNeverCommittedDoNotCount() throws Exception {
+        lab = Lab.wired(data);
+        var deposed = lab.leader();
+        lab.wires().cut(deposed);
+        assertThat(lab.node(deposed).propose(Asking.create("truncated")).exceptionally(_ -> null).join()).isNull();
+        create("orders");
+        lab.wires().mend(deposed);
+        awaitGroup(deposed, "orders");
+        lab.killAll();
+        start(deposed, Lab.NAMES.stream().filter(node -> !node.equals(deposed)).findFirst().orElseThrow());
+        create("afterwards");
+        assertThat(lab.node(deposed).state().group(new GroupName("truncated"))).isEmpty();
+    }
+
+    @Test
+    void anyTwoVotersElectALeaderAfterCrashesAndSnapshots() throws Exception {
+        lab = Lab.relaxed(data, 10);
+        var random = new Random(109);
+        for (int round = 0; round < 6; round++) {
+            for (int i = random.nextInt(8); i >= 0; i--) {
+                create("g" + round + "-" + i);
+            }
+            lab.node(lab.leader()).propose(Asking.create("in-flight-" + round)).exceptionally(_ -> null).getNow(null);
+            lab.killAll();
+            var absent = Lab.NAMES.get(random.nextInt(3));
+            start(Lab.NAMES.stream().filter(node -> !node.equals(absent)).toArray(NodeName[]::new));
+            create("after-" + round);
+            lab.start(absent);
+        }
+        create("last");
+        for (var node : Lab.NAMES) {
+            awaitGroup(node, "last");
+            assertThat(lab.node(node).logFaults()).isEqualTo(LogFaults.NONE);
+        }
+    }
+
+    /// @param elections that n3 misses. The intact node's term is then lower than the cluster's, equal, or higher
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3})
+    void theIntactVoterKeepsItsLogIfNoRunningMemberCouldKnow(int elections) throws Exception {
+        lab = Lab.relaxed(data);
+        undoOrders(elections);
+        returnsContradicted();
+
+        lab.kill(lab.leader().equals(N2) ? N3 : N2);
+        lab.kill(N1);
+        lab.start(N1);
+        assertThat(lab.node(N1).logFaults().contradictions().getFirst().undone().getFirst()).contains("orders");
+        assertThat(lab.node(N1).obstacle().orElseThrow()).contains("'fci recover' on n1").doesNotContain("orders");
+    }
+
+    @Test
+    void anEmptyDataDirectoryEndsTheContradiction() throws Exception {
+        lab = Lab.relaxed(data);
+        undoOrders(1);
+        lab.start(N1);
+        awaitContradiction();
+        lab.kill(N1);
+        FileUtils.deleteFully(lab.config(N1).data());
+        lab.start(N1);
+        assertThat(lab.node(N1).catchUp()).isTrue();
+        lab.kill(N1);
+        lab.start(N1);
+        lab.kill(N2);
+        create("with-the-vote-of-n1");
+        assertThat(lab.node(N3).logFaults()).isEqualTo(LogFaults.NONE);
+    }
+
+    @Test
+    void aSnapshotOfTheLeaderDoesNotReplaceTheIntactLog() throws Exception {
+        lab = Lab.relaxed(data, 10);
+        undoOrders(0);
+        Asking.fillALogSegment(() -> lab.node(lab.leader()));
+        Asking.fillALogSegment(() -> lab.node(lab.leader()));
+        Lab.await("a purged log", () -> !lab.logStartsAtTheBeginning(N2) && !lab.logStartsAtTheBeginning(N3));
+        returnsContradicted();
+    }
+
+    @Test
+    void anIntactVoterThatWasOnlyPartitionedKeepsItsLog() throws Exception {
+        lab = Lab.wired(data);
+        lab.kill(N3);
+        var snapshot = snapshot(N2);
+        create("orders");
+        awaitGroup(N1, "orders");
+        lab.wires().disconnect(N1);
+        lab.kill(N2);
+        Lab.stays("n1 has the group for as long as a restore takes", LogComparison.MIN_ABSENCE.toMillis(),
+                () -> lab.node(N1).state().group(new GroupName("orders")).isPresent());
+        snapshot.restore();
+        start(N2, N3);
+        Lab.await("a leader without n1", () -> lab.node(N2).leads() || lab.node(N3).leads());
+        Asking.untilAnswered(() -> lab.node(N3), Asking.create("later"));
+        lab.wires().reconnect(N1);
+        awaitContradiction();
+    }
+
+    @Test
+    void theIntactVoterRefusesALeaderWithWhichItCannotCompareLogs() throws Exception {
+        lab = Lab.relaxed(data);
+        undoOrders(0);
+        lab.killAll();
+        lab.closeApiPorts();
+        start(N2, N3);
+        create("without-api");
+        var last = lastEntry(N1);
+        lab.start(N1);
+        Lab.await("the contradiction", () -> !lab.node(N1).logFaults().contradictions().isEmpty());
+        awaitGroup(N1, "orders");
+        lab.kill(N1);
+        assertThat(lastEntry(N1)).isEqualTo(last);
+    }
+
+    @Test
+    void votersWithDifferentHistoriesElectNoLeader() throws Exception {
+        lab = Lab.relaxed(data);
+        undoOrders(0);
+        lab.kill(N2);
+        Lab.await("no leader", () -> lab.node(N3).leadership().leader().isEmpty());
+        lab.start(N1);
+        awaitDeadlock(new Deadlock.Diverged(List.of(N1, N3), List.of(N2)), N1);
+        staysWithoutLeader(N1, N3);
+        lab.start(N2);
+        awaitContradiction();
+    }
+
+    /// Leaves n2 and n3 running without the group that only n1 still has.
+    private void undoOrders(int elections) throws Exception {
+        lab.killAll();
+        var snapshot = DiskSnapshot.of(lab.config(N2));
+        start(N1, N2);
+        if (elections == 0) {
+            // Otherwise both sides elect their first leader in the same term.
+            lab.start(N3);
+            Lab.await("a leader on n3", () -> lab.node(N3).leadership().leader().isPresent());
+            create("shared");
+            awaitGroup(N3, "shared");
+            lab.kill(N3);
+            snapshot = snapshot(N2);
+        }
+        for (int i = 1; i < elections; i++) {
+            lab.leader();
+            lab.killAll();
+            start(N1, N2);
+        }
+        create("orders");
+        awaitGroup(N1, "orders");
+        lab.killAll();
+        snapshot.restore();
+        start(N2, N3);
+        for (int i = 0; i < 5; i++) {
+            create("later-" + i);
+        }
+    }
+
+    private void returnsContradicted() throws Exception {
+        var last = lastEntry(N1);
+        long term = lab.node(lab.leader()).leadership().term();
+        lab.start(N1);
+        awaitContradiction();
+        create("afterwards");
+        assertThat(lab.node(lab.leader()).leadership().term()).as("the cluster's term").isEqualTo(term);
+        lab.kill(N1);
+        assertThat(lastEntry(N1)).isEqualTo(last);
+        lab.start(N1);
+        awaitGroup(N1, "orders");
+    }
+
+    private void awaitContradiction() {
+        for (var node : Lab.NAMES) {
+            Lab.await("the contradiction on " + node, () -> lab.node(node).logFaults().contradictions().stream()
+                    .anyMatch(found -> found.node().equals(N1) && found.count() > 0));
+            assertThat(lab.node(node).logFaults().contradictions()).singleElement().satisfies(
+                    found -> assertThat(found.undone()).anyMatch(change -> change.contains("orders"))
+                            .noneMatch(change -> change.contains("shared")));
+        }
+        assertThat(lab.node(N1).state().groups().keySet()).contains(new GroupName("orders"))
+                .noneMatch(group -> group.value().startsWith("later"));
+    }
+
+    private TermIndex lastEntry(NodeName node) throws IOException {
+        return new OfflineLog(log(node)).last();
+    }
+
+    private Path log(NodeName node) {
+        return new DataMarker(lab.config(node)).log();
+    }
+
+    private DiskSnapshot snapshot(NodeName node) throws Exception {
+        lab.kill(node);
+        var snapshot = DiskSnapshot.of(lab.config(node));
+        lab.start(node);
+        return snapshot;
+    }
+
+    private void start(NodeName... nodes) throws Exception {
+        for (var node : nodes) {
+            lab.start(node);
+        }
+    }
+
+    private void create(String group) {
+        assertThat(Asking.untilAnswered(() -> lab.node(lab.leader()), Asking.create(group)))
+                .isInstanceOf(Outcome.Accepted.class);
+    }
+
+    /// Returns when `observer` has recorded that `voter` stored the group.
+    private void createSeenBy(NodeName observer, NodeName voter, String group) {
+        create(group);
+        awaitGroup(observer, group);
+        long index = lab.lastCommandIndex(observer);
+        Lab.await("the record on " + observer, () -> PeerAcknowledgements.read(log(observer))
+                .getOrDefault(voter.value(), TermIndex.INITIAL_VALUE).getIndex() >= index);
+    }
+
+    private void awaitGroup(NodeName node, String group) {
+        Lab.await(group + " on " + node, () -> lab.node(node).state().group(new GroupName(group)).isPresent());
+    }
+
+    private void awaitDeadlock(Deadlock expected, NodeName... nodes) {
+        for (var node : nodes) {
+            Lab.await(expected + " on " + node,
+                    () -> lab.node(node).logFaults().deadlock().equals(Optional.of(expected)));
+        }
+    }
+
+    private void staysWithoutLeader(NodeName... nodes) {
+        Lab.stays("no leader", ELECTIONS_MILLIS,
+                () -> Stream.of(nodes).allMatch(node -> lab.node(node).leadership().leader().isEmpty()));
+    }
+}
