@@ -3,8 +3,10 @@ package io.fci.guard.mount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// Finds out whether the storage of a resource is mounted on this node, under any name and in any mount namespace.
@@ -23,6 +25,17 @@ public final class MountProbe {
     /// Equal for processes that see the same mounts.
     public static String view(int pid) {
         return new ProcessEntry(pid).view();
+    }
+
+    /// Touches no mounted file system.
+    public static Set<String> mountPoints() throws IOException {
+        var points = new HashSet<String>();
+        // Keeps no mount, because the table of a container host has megabytes.
+        ProcessEntry.self().mounts(mount -> {
+            points.add(mount.point());
+            return false;
+        });
+        return points;
     }
 
     /// May block on a path that lies on dead storage, so the caller bounds the time.

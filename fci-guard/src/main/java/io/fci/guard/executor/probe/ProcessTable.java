@@ -19,6 +19,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
@@ -49,6 +51,8 @@ final class ProcessTable implements AutoCloseable {
     private final byte[] nameBuffer = new byte[NAME_BYTES];
     /// The numbers of the bits in [Entry#rejections], by the digest of the query.
     private final Map<String, Integer> queries = new HashMap<>();
+    /// Of the entries, and of those that have gone since the last scan.
+    private final Set<String> executables = new HashSet<>();
     /// Sorted by pid.
     private List<Entry> entries = new ArrayList<>();
     private Optional<ProcessEvents> events = Optional.empty();
@@ -70,13 +74,15 @@ final class ProcessTable implements AutoCloseable {
         /// Read before everything else; 0 is equal to no later reading.
         final long cpuNanos;
         final String name;
+        final String executable;
         long[] rejections = NO_REJECTIONS;
         volatile String mountView = "";
 
-        Entry(int pid, long cpuNanos, String name) {
+        Entry(int pid, long cpuNanos, String name, String executable) {
             this.pid = pid;
             this.cpuNanos = cpuNanos;
             this.name = name;
+            this.executable = executable;
         }
 
         boolean isRejected(int query) {
@@ -147,23 +153,34 @@ final class ProcessTable implements AutoCloseable {
         update(true);
     }
 
+    /// The paths of the programs that run, as of the last [#update].
+    synchronized List<String> executables() {
+        return List.copyOf(executables);
+    }
+
+    /// @param name of the processes to consider; empty for all
+    List<Integer> select(Optional<String> name, Filter skipped, String query, Filter filter) throws IOException {
+        return select((each, _) -> name.isEmpty() || name.get().equals(each), skipped, query, filter);
+    }
+
     /// The processes that the filter accepts, as of the last [#update]. It is not asked again about one that it has
     /// rejected, until that process has run.
     ///
-    /// @param name of the processes to consider; empty for all
+    /// @param considered selects by a process's name and executable; runs under the lock
     /// @param skipped runs under the lock, and is not remembered
     /// @param query equal only for filters that give the same answers
     /// @param filter must depend only on what a process changes by running, such as its command line
-    List<Integer> select(Optional<String> name, Filter skipped, String query, Filter filter) throws IOException {
+    List<Integer> select(BiPredicate<String, String> considered, Filter skipped, String query, Filter filter)
+            throws IOException {
         var key = CommandFingerprint.digest(query.getBytes(StandardCharsets.UTF_8));
         var open = new ArrayList<Entry>();
         int number;
         synchronized (this) {
             if (queries.size() >= Math.min(MAX_QUERIES, MAX_REJECTION_BYTES * Byte.SIZE / (entries.size() + 1))) {
                 queries.clear();
-                entries.replaceAll(entry -> new Entry(entry.pid, entry.cpuNanos, entry.name));
+                entries.replaceAll(entry -> new Entry(entry.pid, entry.cpuNanos, entry.name, entry.executable));
             }
-            var candidates = current(name, skipped);
+            var candidates = current(considered, skipped);
             if (candidates.isEmpty()) {
                 return List.of();
             }
@@ -193,7 +210,7 @@ final class ProcessTable implements AutoCloseable {
     List<Integer> onePerMountView(IntFunction<String> view) throws IOException {
         var seen = new HashSet<String>();
         var pids = new ArrayList<Integer>();
-        for (var entry : current(Optional.empty(), _ -> false)) {
+        for (var entry : current((_, _) -> true, _ -> false)) {
             if (entry.mountView.isEmpty()) {
                 entry.mountView = view.apply(entry.pid).intern();
             }
@@ -205,13 +222,12 @@ final class ProcessTable implements AutoCloseable {
     }
 
     /// Events do not cover a process's title, directory, sockets or namespaces, so its clock has to.
-    private synchronized List<Entry> current(Optional<String> name, Filter skipped) throws IOException {
-        var wanted = name.orElse("");
-        boolean all = name.isEmpty();
+    private synchronized List<Entry> current(BiPredicate<String, String> considered, Filter skipped)
+            throws IOException {
         var found = new ArrayList<Entry>();
         for (int i = 0; i < entries.size(); i++) {
             var entry = entries.get(i);
-            if ((all || entry.name.equals(wanted)) && !skipped.accepts(entry.pid)) {
+            if (considered.test(entry.name, entry.executable) && !skipped.accepts(entry.pid)) {
                 if (lastUpdateScanned || isUnchanged(entry)) {
                     found.add(entry);
                 } else if (reread(entry.pid)) {
@@ -270,6 +286,8 @@ final class ProcessTable implements AutoCloseable {
             }
         }
         entries = next;
+        executables.clear();
+        next.forEach(entry -> executables.add(entry.executable));
         scannedAt = BootClock.now();
     }
 
@@ -343,8 +361,10 @@ final class ProcessTable implements AutoCloseable {
                 return Optional.empty();
             }
             int length = Math.max(0, in.read(nameBuffer) - 1);
-            return Optional.of(
-                    new Entry(pid, cpuNanos, new String(nameBuffer, 0, length, StandardCharsets.ISO_8859_1).intern()));
+            var name = new String(nameBuffer, 0, length, StandardCharsets.ISO_8859_1).intern();
+            var executable = ProcessFiles.executable(pid).intern();
+            executables.add(executable);
+            return Optional.of(new Entry(pid, cpuNanos, name, executable));
         } catch (IOException e) {
             if (directory.exists()) {
                 throw e;

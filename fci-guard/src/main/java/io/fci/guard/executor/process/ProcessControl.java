@@ -38,7 +38,7 @@ import java.util.function.Function;
 
 /// Starts, signals and kills processes of resources. Called by several request threads at a time.
 public final class ProcessControl {
-    private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    public static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     /// Known to the guard alone, so nobody else may say it.
     private static final String LEASE_FILE = "FCI_LEASE_FILE";
     private static final String CONTAINMENT = "FCI_CONTAINMENT";
