@@ -11,15 +11,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The commands that a configured command leads to, through `sh -c`, wrappers such as `env`, and a script's first line.
+/// The commands that a configured command leads to, through a shell, wrappers such as `env`, and a script's first line.
 final class CommandForms {
     private static final String PLAIN = "[\\p{L}\\p{N}/._:,=+@%-]";
     /// One command without quotes or expansions, so that its words are its arguments.
-    private static final Pattern SIMPLE = Pattern.compile("(?:cd ++(?<directory>/" + PLAIN + "*+) *+(?:&&|;) *+)?"
-            + "(?<words>" + PLAIN + "++(?: ++(?![0-9]>)" + PLAIN + "++)*+)(?: *+[0-9&]?(?:>>?|<)&? *+" + PLAIN + "++)*+");
+    private static final Pattern SIMPLE = Pattern.compile("(?<words>" + PLAIN + "++(?: ++(?![0-9]>)" + PLAIN + "++)*+)"
+            + "(?<arguments> ++\"\\$@\")?(?: *+[0-9&]?(?:>>?|<)&? *+" + PLAIN + "++)*+");
+    private static final Pattern CHANGE_DIRECTORY = Pattern
+            .compile("cd ++(/" + PLAIN + "*+)(?: *+\\|\\| *+exit[ 0-9]*+)?");
+    private static final Pattern EXPORT = Pattern.compile("export ++(\\w++)=(" + PLAIN + "*+)");
+    /// Statements that leave the last command as it is.
+    private static final Pattern NEUTRAL = Pattern.compile("(?:set ++[-+]|umask |ulimit |mkdir ).*");
     private static final Pattern ASSIGNMENT = Pattern.compile("([A-Za-z_]\\w*)=(.*)", Pattern.DOTALL);
     private static final Pattern FIRST_LINE = Pattern.compile("#![ \\t]*(/.*)");
     /// Scripts end with these only to stay alive, so unrelated processes have the same command line.
@@ -27,6 +33,7 @@ final class CommandForms {
             .compile("(?:[^\0]*/)?(?:sleep\0inf(?:inity)?|tail\0-f\0/dev/null)\0");
     /// The kernel reads no more of a script's first line.
     private static final int MAX_LINE_BYTES = 256;
+    private static final int MAX_SCRIPT_BYTES = 4_096;
     private static final int MAX_FORMS = 8;
     private static final Map<String, Wrapper> WRAPPERS = Map.of("env", new Wrapper("-u|--unset", 0),
             "nice", new Wrapper("-n|--adjustment", 0), "ionice", new Wrapper("-[cn]|--class|--classdata", 0),
@@ -59,7 +66,7 @@ final class CommandForms {
 
     private CommandForms() {}
 
-    /// The configured command comes first. Reads the programs' files, and so hangs if their storage does.
+    /// The configured command comes first. Reads the programs and shell scripts, and so hangs if their storage does.
     static List<Form> of(HandsRequest.Spawn program) throws IOException {
         var forms = new ArrayList<Form>();
         var next = Optional.of(new Form(program.argv(), program.env(), program.directory()));
@@ -80,19 +87,51 @@ final class CommandForms {
         return IDLE.matcher(commandLine).matches();
     }
 
-    private static Optional<Form> ofShell(Form form) {
-        var argv = form.argv();
-        if (argv.size() != 3 || !Interpreter.SHELL.isCalled(form.program()) || !argv.get(1).matches("-[a-z]*c")) {
+    private static Optional<Form> ofShell(Form form) throws IOException {
+        if (!Interpreter.SHELL.isCalled(form.program())) {
             return Optional.empty();
         }
-        var simple = SIMPLE.matcher(argv.getLast().strip());
+        var parsed = Interpreter.SHELL.parse(form.arguments());
+        var words = parsed.words();
+        if (words.size() == 2 && words.getFirst().equals("-c")) {
+            return lastCommand(words.getLast(), List.of(), form);
+        }
+        if (!parsed.script().equals(OptionalInt.of(0))) {
+            return Optional.empty();
+        }
+        var text = beginning(FileLookup.absolute(form.base(), words.getFirst()), MAX_SCRIPT_BYTES + 1);
+        return text.getBytes(StandardCharsets.UTF_8).length > MAX_SCRIPT_BYTES
+                ? Optional.empty()
+                : lastCommand(text, words.subList(1, words.size()), form);
+    }
+
+    /// Empty unless the script does nothing but prepare one plain command.
+    private static Optional<Form> lastCommand(String script, List<String> arguments, Form shell) {
+        var statements = script.lines().filter(line -> !line.strip().startsWith("#"))
+                .flatMap(line -> Stream.of(line.split("&&|;", -1))).map(String::strip).filter(each -> !each.isEmpty())
+                .toList();
+        var simple = SIMPLE.matcher(statements.isEmpty() ? "" : statements.getLast());
         if (!simple.matches()) {
             return Optional.empty();
+        }
+        var environment = new HashMap<>(shell.environment());
+        var directory = shell.directory();
+        for (var statement : statements.subList(0, statements.size() - 1)) {
+            var change = CHANGE_DIRECTORY.matcher(statement);
+            var export = EXPORT.matcher(statement);
+            if (change.matches()) {
+                directory = Optional.of(change.group(1));
+            } else if (export.matches()) {
+                environment.put(export.group(1), export.group(2));
+            } else if (!NEUTRAL.matcher(statement).matches()) {
+                return Optional.empty();
+            }
         }
         var words = new ArrayList<>(words(simple.group("words")));
         words.stream().filter(word -> !ASSIGNMENT.matcher(word).matches()).findFirst().filter("exec"::equals)
                 .ifPresent(words::remove);
-        return command(words, form.environment(), Optional.ofNullable(simple.group("directory")).or(form::directory));
+        words.addAll(simple.group("arguments") == null ? List.of() : arguments);
+        return command(words, environment, directory);
     }
 
     private static Optional<Form> ofWrapper(Form form) {
@@ -110,20 +149,23 @@ final class CommandForms {
     }
 
     private static Optional<Form> ofScript(Form form) throws IOException {
-        var file = Path.of(form.program());
-        if (!file.isAbsolute() || !Files.isRegularFile(file) || !Files.isReadable(file)) {
+        var line = FIRST_LINE.matcher(beginning(form.program(), MAX_LINE_BYTES));
+        if (!line.lookingAt()) {
             return Optional.empty();
         }
+        // Somebody who names the interpreter skips the variables that this line sets.
+        var interpreter = words(line.group(1).replaceFirst("(?<=/env)\\s+-S", " ")).stream()
+                .filter(word -> !ASSIGNMENT.matcher(word).matches());
+        return command(Stream.concat(interpreter, form.argv().stream()).toList(), form.environment(), form.directory());
+    }
+
+    private static String beginning(String path, int bytes) throws IOException {
+        var file = Path.of(path);
+        if (!file.isAbsolute() || !Files.isRegularFile(file) || !Files.isReadable(file)) {
+            return "";
+        }
         try (var in = Files.newInputStream(file)) {
-            var line = FIRST_LINE.matcher(new String(in.readNBytes(MAX_LINE_BYTES), StandardCharsets.UTF_8));
-            if (!line.lookingAt()) {
-                return Optional.empty();
-            }
-            // Somebody who names the interpreter skips the variables that this line sets.
-            var interpreter = words(line.group(1).replaceFirst("(?<=/env)\\s+-S", " ")).stream()
-                    .filter(word -> !ASSIGNMENT.matcher(word).matches());
-            return command(Stream.concat(interpreter, form.argv().stream()).toList(), form.environment(),
-                    form.directory());
+            return new String(in.readNBytes(bytes), StandardCharsets.UTF_8);
         }
     }
 

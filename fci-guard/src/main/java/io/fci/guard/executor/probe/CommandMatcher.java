@@ -7,6 +7,7 @@ import io.fci.guard.executor.probe.CommandForms.Form;
 import io.fci.guard.executor.probe.FileLookup.Location;
 import io.fci.guard.executor.probe.Interpreter.Arguments;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -112,7 +113,8 @@ final class CommandMatcher {
             return true;
         }
         var actual = ProcessFiles.directory(pid);
-        return !actual.isEmpty() && ((orRoot && actual.equals("/")) || locate("/", actual).isSame(locate("/", form.base())));
+        return !actual.isEmpty()
+                && ((orRoot && actual.equals("/")) || locate("/", actual).isSame(locate("/", form.base())));
     }
 
     /// The directory then serves to find the script, which a full path does as well.
@@ -126,7 +128,8 @@ final class CommandMatcher {
             return false;
         }
         var arguments = argv.subList(1, argv.size());
-        if (hasArguments(pid, parse(arguments, () -> ProcessFiles.directory(pid))) && runsProgram(pid, argv.getFirst())) {
+        if (hasArguments(pid, parse(arguments, () -> ProcessFiles.directory(pid)))
+                && runsProgram(pid, argv.getFirst())) {
             return true;
         }
         // The kernel puts the interpreter of a script or of a foreign binary in front.
@@ -199,7 +202,11 @@ final class CommandMatcher {
             return true;
         }
         var script = locate(form.base(), word);
-        return locateFor(pid, typed).isSame(script) && isSameRole(word, typed, script.path());
+        var actual = locateFor(pid, typed);
+        if (actual.loops() && fileName(typed).equals(fileName(word))) {
+            throw new FileSystemException(actual.path(), null, "too many levels of symbolic links");
+        }
+        return actual.isSame(script) && isSameRole(word, typed, script.path());
     }
 
     private boolean isArgument(int pid, String word, String typed) throws IOException {

@@ -40,7 +40,8 @@ final class FileLookup {
     /// @param path absolute, with the links resolved as far as the files exist and answer
     /// @param key the device and inode, if the file exists
     /// @param answered false if a mount on the way has stalled
-    record Location(String path, Optional<Object> key, boolean answered) {
+    /// @param loops its links never end
+    record Location(String path, Optional<Object> key, boolean answered, boolean loops) {
         boolean exists() {
             return key.isPresent();
         }
@@ -65,7 +66,7 @@ final class FileLookup {
 
     Location locate(String absolutePath) throws IOException {
         if (absolutePath.length() > MAX_PATH_CHARS) {
-            return new Location(absolutePath, Optional.empty(), true);
+            return new Location(absolutePath, Optional.empty(), true, false);
         }
         var mounts = mountPoints();
         var remaining = new ArrayDeque<>(names(absolutePath));
@@ -87,7 +88,7 @@ final class FileLookup {
         }
         path = path.isEmpty() ? ROOT : path;
         var entry = last.isPresent() ? last.get() : read(path, mounts);
-        return new Location(path, entry.key(), entry.answered());
+        return new Location(path, entry.key(), entry.answered(), entry.link().isPresent());
     }
 
     private static List<String> names(String path) {

@@ -1,6 +1,7 @@
 package io.fci.guard.executor.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fci.guard.host.LoopbackMachine;
@@ -8,6 +9,7 @@ import io.fci.guard.linux.Self;
 import io.fci.guard.protocol.Claim;
 import io.fci.guard.protocol.HandsRequest;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +38,8 @@ class StrayCommandTest {
             printf 'print(flush=True)\\nsys.stdin.read()\\n' >> app/worker.py
             printf '#!/bin/sh\\necho\\nread -r _\\n' > app/job.sh
             printf '#!/usr/bin/perl -w\\n$| = 1; print "\\\\n"; <STDIN>;\\n' > app/job.pl
+            printf '#!/bin/sh\\n# Starts it.\\nset -e\\ncd %s\\nexec python3 worker.py "$@"\\n' "$PWD/app" > app/run
+            printf '#!/bin/sh\\n. ./queue\\nexec python3 %s/worker.py\\n' "$PWD/app" > app/opaque
             echo > app/a.conf
             cp app/* other/
             cp /bin/cat app/serve
@@ -72,7 +76,8 @@ class StrayCommandTest {
 
     @BeforeEach
     void createFiles() throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("/bin/sh", "-ec", FILES).directory(directory.toFile()).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder("/bin/sh", "-ec", FILES).directory(directory.toFile()).start().waitFor())
+                .isZero();
     }
 
     @AfterEach
@@ -103,6 +108,7 @@ class StrayCommandTest {
             /usr/bin/env~A=b~python3~@/app/worker.py      |       | A=b app/worker.py
             /usr/bin/nice~-n~5~@/bin/work                 |       | python3 app/worker.py
             /bin/sh~-c~cd @/app && exec python3 worker.py >> log 2>&1 | | app/worker.py
+            @/app/run~orders                              |       | app/worker.py orders
             @/app/job.sh                                  |       | bash -eo pipefail app/job.sh
             /bin/bash~@/app/job.sh                        |       | cd app; ./job.sh
             /usr/bin/perl~@/app/job.pl                    |       | app/job.pl
@@ -127,7 +133,9 @@ class StrayCommandTest {
             /usr/bin/python3~@/app/worker.py              |       | python3 app/worker.py billing
             /usr/bin/python3~@/app/worker.py~orders       |       | python3 app/worker.py billing
             /usr/bin/python3~@/app/worker.py              |       | python3 other/worker.py app/worker.py
-            /usr/bin/python3~@/app/worker.py              |       | python3 -c 'print(flush=True); input()' app/worker.py
+            /usr/bin/python3~@/app/worker.py              |       | python3 -uc 'print();input()' app/worker.py
+            @/app/run~orders                              |       | app/worker.py billing
+            @/app/opaque                                  |       | app/worker.py
             @/app/worker.py                               |       | app/job.sh app/worker.py
             @/app/worker.py~@/app/a.conf                  |       | cd other; ../app/worker.py a.conf
             /usr/bin/python3~worker.py~a.conf             | @/app | cd other; ../app/worker.py a.conf
@@ -156,6 +164,15 @@ class StrayCommandTest {
         Files.delete(directory.resolve("current"));
         Files.createSymbolicLink(directory.resolve("current"), Path.of("other"));
         assertThat(find("@/current/job.sh", null)).isPresent();
+    }
+
+    @Test
+    void aScriptOfTheSameNameThatCannotBeResolvedFailsTheSearch() throws IOException {
+        start("cd other; ./job.sh");
+        Files.delete(directory.resolve("other/job.sh"));
+        Files.createSymbolicLink(directory.resolve("other/job.sh"), Path.of("job.sh"));
+        assertThatThrownBy(() -> find("@/app/job.sh", null)).isInstanceOf(FileSystemException.class);
+        assertThat(find("/bin/sh~@/app/unrelated.sh", null)).isEmpty();
     }
 
     @Test
