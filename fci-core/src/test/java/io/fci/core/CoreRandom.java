@@ -303,7 +303,8 @@ public final class CoreRandom {
             case 30 -> new Command.ReportProbes(nodeName(), natural(),
                     maybe(() -> new Command.ProbeResult(groupName(), natural(), some(this::probeFinding),
                             named(this::text, _ -> resourceName()),
-                            named(() -> List.of(text()), _ -> resourceName()), maybeNatural())));
+                            named(() -> List.of(text()), _ -> resourceName()), maybeNatural(),
+                            new TreeSet<>(some(this::resourceName)))));
             case 29 -> new Command.ReportLacks(nodeName(), natural(), groupName(), natural(), some(this::lack));
             case 27 -> new Command.ReportNetworks(nodeName(), natural(), some(this::text));
             default -> new Command.ReportResource(nodeName(), natural(), groupName(), natural(), resourceName(),
@@ -322,7 +323,7 @@ public final class CoreRandom {
                 .withHeldResources(new TreeSet<>(some(this::resourceName))).withFormerOwner(nodeName())
                 .withUncleanNode(nodeName()).withCleanAt(nodeName(), natural())
                 .withRechecks(some(this::nodeName), natural())
-                .withFingerprint(resourceName(), text())
+                .withFingerprint(resourceName(), text()).withUncovered(new TreeSet<>(some(this::resourceName)))
                 .withListeners(named(() -> List.of(text()), _ -> resourceName()));
     }
 

@@ -93,6 +93,7 @@ final class Stage {
             case "probing" -> line.words().forEach(node -> submit(Optional.empty(),
                     new Command.ReportProbes(new NodeName(node), last(node), Optional.empty())));
             case "probed" -> probed(line.word(), line.words());
+            case "uncovered" -> uncovered(line.word(), new GroupName(line.word()), new ResourceName(line.word()));
             case "orders" -> orders(group(line.word()));
             case "resolve" -> transcript.append(Shown.resolved(state, group(line.word())));
             case "up-without-tunnels" -> submit(request, withoutTunnels(line.word()));
@@ -300,6 +301,12 @@ final class Stage {
     private void checked(String group, List<String> nodes, Optional<RequirementResult.Failure> failure) {
         nodes.forEach(node -> submit(Optional.empty(), Command.ReportRequirements.of(
                 state.node(new NodeName(node)).orElseThrow(), group(group), Sorted.with(Sorted.empty(), 0, failure))));
+    }
+
+    /// uncovered a vm guest: node a finds that the resource outlives the lease.
+    private void uncovered(String node, GroupName group, ResourceName resource) {
+        submit(Optional.empty(), new Command.ReportProbes(new NodeName(node), last(node),
+                Optional.of(Command.ProbeResult.uncovered(group, state.revision(), resource))));
     }
 
     /// probed sql a b=disk:ACTIVE: node a finds nothing, and node b finds that disk is active.

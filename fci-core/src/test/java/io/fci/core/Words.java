@@ -284,9 +284,9 @@ final class Words {
         if (value.equals("readonly")) {
             return new FileSystem("/dev/sdc1", "/usr/share/site", "ext4", "ro", false, false);
         }
-        if (value.equals("agent")) {
-            return new OcfAgent("heartbeat:Dummy", new TreeMap<>(), List.of(), OcfAgent.MONITOR_MILLIS, List.of(),
-                    true);
+        if (value.equals("agent") || value.startsWith("ocf:")) {
+            return new OcfAgent(value.equals("agent") ? "heartbeat:Dummy" : value.substring("ocf:".length()),
+                    new TreeMap<>(), List.of(), OcfAgent.MONITOR_MILLIS, List.of(), true);
         }
         if (value.startsWith("mount")) {
             return new FileSystem("/dev/sdb1", "/srv", "ext4", "", true, value.equals("mount!"));

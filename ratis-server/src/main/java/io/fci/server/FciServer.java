@@ -73,6 +73,7 @@ import io.fci.node.preflight.Inspection;
 import io.fci.node.preflight.NeedsService;
 import io.fci.node.preflight.PeerProbes;
 import io.fci.node.preflight.ProbeService;
+import io.fci.node.preflight.SharedDiskCheck;
 import io.fci.node.preflight.StandbyCheck;
 import io.fci.node.preflight.Stock;
 import io.fci.node.preflight.Survey;
@@ -457,8 +458,10 @@ public final class FciServer implements AutoCloseable {
         news.onOverdue(probes::overdue);
         shared.probeService().use(probes);
         monitor.beforeRelease(probes::withProbes);
-        monitor.beforeStart(keep(new StandbyCheck(clusterId, shared.journal(), shared.network(),
-                new StartProbes(config.node(), shared.journal(), shared.probes()))));
+        monitor.beforeStart(keep(new SharedDiskCheck(clusterId, config.node(), shared.journal(), shared.network(),
+                probes.disks(), keep(new StandbyCheck(clusterId, shared.journal(), shared.network(),
+                        new StartProbes(config.node(), shared.journal(), shared.probes()))),
+                ending::because)));
         keep(new WatchdogUnitReporter(config.node(), shared.journal(), shared.units()::hasWatchdog,
                 shared.probes()::unitWarnings, ending::because));
         keep(new Telling(config.node(), clusterId, shared.journal(), shared.network(), clock,

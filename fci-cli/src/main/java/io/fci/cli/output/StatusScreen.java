@@ -88,6 +88,10 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
 
     private static String takeover(Group group) {
         var earlier = group.getStatus().getEarlierTakeover();
+        if (group.getStatus().getNeedsFencingCount() > 0) {
+            return Takeovers.words(earlier) + ", because the lease does not cover "
+                    + ShortNames.of(group.getStatus().getNeedsFencing(0));
+        }
         return earlier == SafetyPolicy.Takeover.TAKEOVER_UNSPECIFIED
                 ? Takeovers.words(group.getSpec().getSafety().getTakeover())
                 : Takeovers.words(earlier) + "; the weaker policy applies from its next start";

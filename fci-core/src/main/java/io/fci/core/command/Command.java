@@ -547,6 +547,9 @@ return shutdown ? Optional.of(Feature.TYPED_NODE_STATUS) : Optional.empty();
     record ReportProbes(NodeName node, long incarnation, Optional<ProbeResult> result) implements Command {
         @Override
         public Optional<Feature> needs() {
+            if (result.filter(each -> !each.uncovered().isEmpty()).isPresent()) {
+                return Optional.of(Feature.UNCOVERED_RESOURCES);
+            }
             if (result.filter(each -> each.aheadAt().isPresent()).isPresent()) {
                 return Optional.of(Feature.RECENT_PROBES);
             }
@@ -563,18 +566,20 @@ return shutdown ? Optional.of(Feature.TYPED_NODE_STATUS) : Optional.empty();
     /// @param fingerprints of the owner's processes whose command line is not the configured one
     /// @param listeners of the owner's processes that have listening sockets
     /// @param aheadAt the cluster time at which a standby began a clean probe ahead of a new owner
+    /// @param uncovered resources that outlive the lease; such a result says nothing else
     record ProbeResult(GroupName group, long revision, List<ProbeFinding> findings,
             SortedMap<ResourceName, String> fingerprints, SortedMap<ResourceName, List<String>> listeners,
-            OptionalLong aheadAt) {
+            OptionalLong aheadAt, SortedSet<ResourceName> uncovered) {
         public ProbeResult {
             findings = List.copyOf(findings);
             fingerprints = Sorted.copyOf(fingerprints);
             listeners = Sorted.copyOf(listeners);
+            uncovered = Sorted.copyOf(uncovered);
         }
 
         public ProbeResult(GroupName group, long revision, List<ProbeFinding> findings,
                 SortedMap<ResourceName, String> fingerprints, SortedMap<ResourceName, List<String>> listeners) {
-            this(group, revision, findings, fingerprints, listeners, OptionalLong.empty());
+            this(group, revision, findings, fingerprints, listeners, OptionalLong.empty(), Sorted.emptySet());
         }
 
         public ProbeResult(GroupName group, long revision, List<ProbeFinding> findings) {
@@ -582,7 +587,13 @@ return shutdown ? Optional.of(Feature.TYPED_NODE_STATUS) : Optional.empty();
         }
 
         public static ProbeResult cleanAhead(GroupName group, long revision, long began) {
-            return new ProbeResult(group, revision, List.of(), Sorted.empty(), Sorted.empty(), OptionalLong.of(began));
+            return new ProbeResult(group, revision, List.of(), Sorted.empty(), Sorted.empty(), OptionalLong.of(began),
+                    Sorted.emptySet());
+        }
+
+        public static ProbeResult uncovered(GroupName group, long revision, ResourceName resource) {
+            return new ProbeResult(group, revision, List.of(), Sorted.empty(), Sorted.empty(), OptionalLong.empty(),
+                    Sorted.with(Sorted.<ResourceName>emptySet(), resource));
         }
     }
 

@@ -408,7 +408,9 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                         ? "whichever of " + Majority.list(order, "and") + " has more data"
                         : n) + " takes over" + switch (group.takeover()) {
                             case LEASE -> "";
-                            case LEASE_AND_FENCE -> " once " + owner + " is confirmed to be off";
+                            case LEASE_AND_FENCE -> " once " + owner + " is confirmed to be off"
+                                    + group.probes().uncovered().stream().findFirst()
+                                            .map(name -> " (the lease does not cover " + name + ")").orElse("");
                             case MANUAL -> " once an operator has confirmed that " + owner + " is down";
                         } + group.spec().requiredGroups().stream().map(name -> ", provided that " + name + " is online")
                                 .collect(Collectors.joining())

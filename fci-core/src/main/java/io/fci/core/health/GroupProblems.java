@@ -15,10 +15,12 @@ import io.fci.core.state.CopyFacts;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
+import io.fci.core.state.MessageCode;
 import io.fci.core.state.Operation;
 import io.fci.core.state.Ownership;
 import io.fci.core.state.PauseState;
 import io.fci.core.state.ResourceState;
+import io.fci.core.state.SharedStorage;
 import io.fci.core.state.State;
 import io.fci.core.status.CopyStates;
 import io.fci.core.status.GroupStates;
@@ -67,6 +69,7 @@ final class GroupProblems {
                 Subject.of(group.name()), found.requirementFailedSince(), group.name() + ": " + Wording.of(why),
                 "repair what the requirement checks; 'fci status " + group.name() + "' shows each node's result")));
         found.probeFindings();
+        found.uncoveredResources();
         found.problems.addAll(CopyProblems.of(state, group));
         return found.problems;
     }
@@ -204,6 +207,20 @@ final class GroupProblems {
                             case UNCONTAINED -> "change the resource so that FCI starts all of its processes";
                         }));
             }
+        }
+    }
+
+    private void uncoveredResources() {
+        if (group.desired() == Group.Desired.OFFLINE) {
+            return;
+        }
+        for (var resource : group.probes().uncovered()) {
+            boolean disk = SharedStorage.isDisk(group.spec(), resource);
+            problems.add(new Problem(ProblemCode.FENCING_REQUIRED, Subject.of(name, resource), Problem.UNKNOWN,
+                    Wording.of((disk ? MessageCode.ON_SHARED_DISK : MessageCode.RUNS_OUTSIDE_LEASE).of(resource, name)),
+                    "set the takeover policy to lease-and-fence or manual" + (disk
+                            ? ""
+                            : ", or set safe_without_fencing on " + resource + " if a second instance does no harm")));
         }
     }
 

@@ -60,6 +60,10 @@ public enum ProblemCode {
     CRASH_LOOP(Severity.WARNING),
     /// A resource has exited during maintenance.
     RESOURCE_EXITED(Severity.WARNING),
+    /// A group with the policy `lease` fails over only after fencing or confirmation, because of an
+    /// [agent](fencing.md#agents-that-hand-work-to-another-daemon) or a
+    /// [shared disk](file-systems.md#one-writer-for-each-disk).
+    FENCING_REQUIRED(Severity.WARNING),
     /// No other node could take the group over.
     NO_STANDBY(Severity.WARNING),
     /// Too few [copies](replication.md) of the group's data acknowledge commits, or the primary's volume has stalled.

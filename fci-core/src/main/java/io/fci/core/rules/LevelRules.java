@@ -64,6 +64,7 @@ public final class LevelRules {
                     .withConditions(node.health().conditions().withWarnings(LegacyText.warnings(node.concerns())))));
         }
         SettingsRules.introduce(turn, before);
+        UncoveredRules.introduce(turn);
         turn.event(Severity.INFO, EventCode.LEVEL_RAISED, "cluster", Optional.empty(),
                 MessageCode.LEVEL_RAISED.of(c.level()),
                 OptionalLong.empty(), "level", Integer.toString(c.level()));

@@ -61,6 +61,10 @@ public final class ProbeRules {
         if (result.revision() < required || group.desired() != Group.Desired.ONLINE) {
             throw Refused.because(STALE, "group " + group.name() + " has changed since " + node + " probed it");
         }
+        if (!result.uncovered().isEmpty()) {
+            UncoveredRules.detected(turn, group, node, result);
+            return;
+        }
         var before = group.probes().findingsOf(node);
         if (result.aheadAt().isPresent()) {
             // It may arrive after a later result, so it answers no request and removes no finding.
@@ -121,7 +125,7 @@ public final class ProbeRules {
     /// @param previous the last owner, unless that is the new one
     static Group assigned(Turn turn, Group group, Optional<NodeName> previous) {
         boolean wasOffline = Operations.running(turn, group).filter(o -> o.kind() == Operation.Kind.ONLINE).isPresent();
-        var next = holdForRecentResults(turn, holdForAllNodes(turn, group, wasOffline));
+        var next = holdForRecentResults(turn, holdForAllNodes(turn, UncoveredRules.assigned(group), wasOffline));
         // An owner does not probe what it runs, so it has no result on record. A restart by hand leaves a copy there.
         return previous.filter(_ -> Feature.FORMER_OWNER_PROBES.isIn(turn.state()) && isProbed(group))
                 .flatMap(turn.state()::node).filter(node -> node.isUp() && node.machine().probing() && node.reports())
@@ -149,7 +153,7 @@ public final class ProbeRules {
     /// What remains of the results when the group goes offline. Only its mark gets a node probed that may not host it.
     static ProbeState whileOffline(Turn turn, Group group) {
         var kept = ProbeState.NONE.withFingerprints(group.probes().fingerprints())
-                .withListeners(group.probes().listeners());
+                .withListeners(group.probes().listeners()).withUncovered(group.probes().uncovered());
         for (var name : group.probes().formerOwners()) {
             if (turn.state().node(name).filter(node -> !node.mayHost(group.spec())).isPresent()) {
                 kept = kept.withFormerOwner(name);
@@ -202,8 +206,8 @@ public final class ProbeRules {
         fingerprints.keySet().removeIf(name -> !command(before, name).equals(command(after, name)));
         var listeners = new TreeMap<>(after.probes().listeners());
         listeners.keySet().removeIf(name -> !subject(before, name).equals(subject(after, name)));
-        return requestAfterUpdate(turn, before,
-                after.withProbes(after.probes().withFingerprints(fingerprints).withListeners(listeners)));
+        return requestAfterUpdate(turn, before, UncoveredRules.updated(turn.state(), before,
+                after.withProbes(after.probes().withFingerprints(fingerprints).withListeners(listeners))));
     }
 
     private static Optional<List<String>> command(Group group, ResourceName name) {

@@ -2,11 +2,13 @@ package io.fci.core.rules;
 
 import static io.fci.core.command.Refusal.Reason.INVALID_FIELD;
 
+import io.fci.core.state.AgentTypes;
 import io.fci.core.state.Feature;
 import io.fci.core.state.FileSystem;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.MountOrder;
+import io.fci.core.state.OcfAgent;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.SharedStorage;
 import io.fci.core.state.State;
@@ -16,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Refuses specifications that risk two writers on one disk, or that hide a mount. A risk that the stored group
-/// already has is tolerated, so that groups of earlier releases can still be updated.
+/// Refuses specifications that risk two writers or two running instances, or that hide a mount. A risk that the stored
+/// group already has is tolerated, so that groups of earlier releases can still be updated.
 final class StorageRules {
     /// Pairs of mounts grow quadratically.
     private static final int MAX_REFUSALS = 20;
@@ -25,6 +27,8 @@ final class StorageRules {
     private sealed interface Risk {}
 
     private record Unfenced(ResourceName resource, String kind) implements Risk {}
+
+    private record Delegating(ResourceName resource, String agent) implements Risk {}
 
     private record Unordered(ResourceName inner, ResourceName outer) implements Risk {}
 
@@ -35,8 +39,8 @@ final class StorageRules {
     /// @param spec whose dependencies are valid
     static void check(List<Refused> wrong, State state, GroupName self, GroupSpec spec) {
         if (Feature.STORAGE_RULES.isIn(state)) {
-            var tolerated = state.group(self).map(group -> risks(group.spec())).orElse(List.of());
-            risks(spec).stream().filter(risk -> !tolerated.contains(risk)).limit(MAX_REFUSALS)
+            var tolerated = state.group(self).map(group -> risks(state, self, group.spec())).orElse(List.of());
+            risks(state, self, spec).stream().filter(risk -> !tolerated.contains(risk)).limit(MAX_REFUSALS)
                     .forEach(risk -> wrong.add(risk instanceof Unfenced(var resource, _)
                             ? onEveryNode(state, self, spec, resource).orElseGet(() -> refusal(self, risk))
                             : refusal(self, risk)));
@@ -59,8 +63,12 @@ final class StorageRules {
                 + resource + "' of group '" + self + "'; " + advice, "field", "spec.safety.takeover"));
     }
 
-    private static List<Risk> risks(GroupSpec spec) {
+    private static List<Risk> risks(State state, GroupName name, GroupSpec spec) {
         var risks = new ArrayList<Risk>();
+        if (Feature.UNCOVERED_RESOURCES.isIn(state)) {
+            AgentTypes.knownToDelegate(name, spec)
+                    .forEach(each -> risks.add(new Delegating(each.name(), ((OcfAgent) each.kind()).agent())));
+        }
         var directories = new TreeSet<String>();
         for (var resource : spec.resources()) {
             if (spec.takeover() == Takeover.LEASE) {
@@ -82,6 +90,12 @@ final class StorageRules {
                     "two nodes could write to the storage of resource '" + resource + "' (" + kind + ") of group '"
                             + group + "'; set safety.takeover to TAKEOVER_LEASE_AND_FENCE or TAKEOVER_MANUAL, or set"
                             + " safe_without_fencing on the resource if its storage lets only one node write",
+                    "field", "spec.safety.takeover");
+            case Delegating(var resource, var agent) -> Refused.because(INVALID_FIELD,
+                    "resource '" + resource + "' (" + agent + ") of group '" + group + "' could run on two nodes,"
+                            + " because it hands its work to a daemon that the lease does not stop; set safety.takeover"
+                            + " to TAKEOVER_LEASE_AND_FENCE or TAKEOVER_MANUAL, or set safe_without_fencing on the"
+                            + " resource if a second instance does no harm",
                     "field", "spec.safety.takeover");
             case Unordered(var inner, var outer) -> Refused.because(INVALID_FIELD,
                     "resource '" + inner + "' of group '" + group + "' uses a path inside the file system of '" + outer

@@ -212,7 +212,10 @@ public enum Feature {
     /// A node reports the voters that refuse its lease, and replaces it after a safe drain that ends by itself.
     SAFE_REJOINS(6),
     /// A rebuild erases a copy that a failover may need only while the primary serves and the set can spare it.
-    CHECKED_REBUILDS(6);
+    CHECKED_REBUILDS(6),
+    /// The policy `lease` refuses OCF agents that hand their work to another daemon. A group that has one anyway, or a
+    /// disk that turns out to be shared, fails over only after fencing.
+    UNCOVERED_RESOURCES(6);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -230,9 +230,11 @@ public record Group(Meta meta, Specified specified, Ownership ownership,
         return history.epoch();
     }
 
-    /// The policy that applies if the owner is lost now: the strongest of this epoch.
+    /// The policy that applies if the owner is lost now: the strongest of this epoch, and fencing for a resource
+    /// that outlives the lease.
     public Takeover takeover() {
-        return epochState().takeover().orElse(spec().takeover());
+        return epochState().takeover()
+                .orElse(probes.uncovered().isEmpty() ? spec().takeover() : Takeover.LEASE_AND_FENCE);
     }
 
     /// Whether its owner, or the lost owner that it waits for, has reported a service that outlives the lease.

@@ -88,6 +88,8 @@ public enum MessageCode {
     STAYS_UNTIL_BETTER_NODE,
     /// Why a group may not leave its owner.
     UNTRACKED_WORK_ON,
+    /// Why a group with the policy `lease` waits for fencing.
+    RUNS_OUTSIDE_LEASE, ON_SHARED_DISK,
     /// Results of requirements.
     FAILS_REQUIREMENT, REQUIREMENT_UNKNOWN, REQUIREMENT_FAILED, REQUIREMENT_PASSED,
     /// Why a group left its owner, and what follows.

@@ -18,13 +18,15 @@ import java.util.stream.Stream;
 /// @param listeners fingerprints of the executables and sockets with which each process last listened
 /// @param cleanAt the cluster time at which each standby began a probe ahead of a new owner, and found nothing
 /// @param rechecks the requests that only renew a result on record, so that a probe which fails blocks nothing
+/// @param uncovered agents and shared disks that outlive the lease, although the group's policy relies on it
 public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName, List<ProbeFinding>> findings,
         boolean startHeld, SortedSet<ResourceName> heldResources, SortedSet<NodeName> uncleanNodes,
         SortedSet<NodeName> formerOwners, SortedMap<ResourceName, List<String>> fingerprints,
         SortedMap<ResourceName, List<String>> listeners, SortedMap<NodeName, Long> cleanAt,
-        SortedSet<NodeName> rechecks) {
+        SortedSet<NodeName> rechecks, SortedSet<ResourceName> uncovered) {
     public static final ProbeState NONE = new ProbeState(Sorted.empty(), Sorted.empty(), false, Sorted.emptySet(),
-            Sorted.emptySet(), Sorted.emptySet(), Sorted.empty(), Sorted.empty(), Sorted.empty(), Sorted.emptySet());
+            Sorted.emptySet(), Sorted.emptySet(), Sorted.empty(), Sorted.empty(), Sorted.empty(), Sorted.emptySet(),
+            Sorted.emptySet());
     /// A process that has had as many command lines probably has a new one at each start.
     public static final int MAX_FINGERPRINTS = 4;
     public static final int MAX_FINGERPRINT_LENGTH = 80;
@@ -40,6 +42,7 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
         listeners = Sorted.copyOf(listeners);
         cleanAt = Sorted.copyOf(cleanAt);
         rechecks = Sorted.copyOf(rechecks);
+        uncovered = Sorted.copyOf(uncovered);
     }
 
     public List<ProbeFinding> findingsOf(NodeName node) {
@@ -71,7 +74,7 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
             nextRechecks = isRecheck.test(node) ? Sorted.with(nextRechecks, node) : Sorted.without(nextRechecks, node);
         }
         return new ProbeState(next, findings, startHeld, heldResources, uncleanNodes, formerOwners,
-                fingerprints, listeners, cleanAt, nextRechecks);
+                fingerprints, listeners, cleanAt, nextRechecks, uncovered);
     }
 
     public ProbeState withResult(NodeName node, List<ProbeFinding> result) {
@@ -79,7 +82,7 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
         return new ProbeState(Sorted.without(requests, node), Sorted.withList(findings, node, result), startHeld,
                 heldResources, blocks ? uncleanNodes : Sorted.without(uncleanNodes, node),
                 blocks ? formerOwners : Sorted.without(formerOwners, node), fingerprints, listeners,
-                result.isEmpty() ? cleanAt : Sorted.without(cleanAt, node), Sorted.without(rechecks, node));
+                result.isEmpty() ? cleanAt : Sorted.without(cleanAt, node), Sorted.without(rechecks, node), uncovered);
     }
 
     public boolean wasCleanSince(NodeName node, long time) {
@@ -96,12 +99,12 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
 
     private ProbeState withCleanTimes(SortedMap<NodeName, Long> next) {
         return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes, formerOwners, fingerprints,
-                listeners, next, rechecks);
+                listeners, next, rechecks, uncovered);
     }
 
     public ProbeState withUncleanNode(NodeName node) {
         return new ProbeState(requests, findings, startHeld, heldResources, Sorted.with(uncleanNodes, node),
-                formerOwners, fingerprints, listeners, cleanAt, rechecks);
+                formerOwners, fingerprints, listeners, cleanAt, rechecks, uncovered);
     }
 
     public ProbeState retainFindings(Predicate<ProbeFinding> keep) {
@@ -110,27 +113,27 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
             next = Sorted.withList(next, node, findingsOf(node).stream().filter(keep).toList());
         }
         return new ProbeState(requests, next, startHeld, heldResources, uncleanNodes, formerOwners,
-                fingerprints, listeners, cleanAt, rechecks);
+                fingerprints, listeners, cleanAt, rechecks, uncovered);
     }
 
     public ProbeState withStartHeld(boolean held) {
         return new ProbeState(requests, findings, held, Sorted.emptySet(), uncleanNodes, formerOwners,
-                fingerprints, listeners, cleanAt, rechecks);
+                fingerprints, listeners, cleanAt, rechecks, uncovered);
     }
 
     public ProbeState withHeldResources(SortedSet<ResourceName> held) {
         return new ProbeState(requests, findings, startHeld, held, uncleanNodes, formerOwners,
-                fingerprints, listeners, cleanAt, rechecks);
+                fingerprints, listeners, cleanAt, rechecks, uncovered);
     }
 
     public ProbeState withFormerOwner(NodeName node) {
         return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes,
-                Sorted.with(formerOwners, node), fingerprints, listeners, cleanAt, rechecks);
+                Sorted.with(formerOwners, node), fingerprints, listeners, cleanAt, rechecks, uncovered);
     }
 
     public ProbeState withoutFormerOwner(NodeName node) {
         return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes,
-                Sorted.without(formerOwners, node), fingerprints, listeners, cleanAt, rechecks);
+                Sorted.without(formerOwners, node), fingerprints, listeners, cleanAt, rechecks, uncovered);
     }
 
     public List<String> fingerprintsOf(ResourceName resource) {
@@ -148,7 +151,7 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
 
     public ProbeState withFingerprints(SortedMap<ResourceName, List<String>> next) {
         return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes, formerOwners, next,
-                listeners, cleanAt, rechecks);
+                listeners, cleanAt, rechecks, uncovered);
     }
 
     public List<String> listenersOf(ResourceName resource) {
@@ -157,6 +160,11 @@ public record ProbeState(SortedMap<NodeName, Long> requests, SortedMap<NodeName,
 
     public ProbeState withListeners(SortedMap<ResourceName, List<String>> next) {
         return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes, formerOwners, fingerprints,
-                next, cleanAt, rechecks);
+                next, cleanAt, rechecks, uncovered);
+    }
+
+    public ProbeState withUncovered(SortedSet<ResourceName> next) {
+        return new ProbeState(requests, findings, startHeld, heldResources, uncleanNodes, formerOwners, fingerprints,
+                listeners, cleanAt, rechecks, next);
     }
 }

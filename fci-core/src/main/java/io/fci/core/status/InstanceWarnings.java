@@ -1,12 +1,12 @@
 package io.fci.core.status;
 
+import io.fci.core.state.AgentTypes;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.OcfAgent;
 import io.fci.core.state.ResourceKind;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourceSpec;
-import io.fci.core.state.SharedStorage;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -14,16 +14,6 @@ import java.util.TreeSet;
 /// get a warning and not a refusal.
 public final class InstanceWarnings {
     public static final String REASON = "SERVICE_WITHOUT_NAME";
-
-    /// Besides those of [SharedStorage], the agents of resource-agents that prepare or monitor a node.
-    private static final List<String> SUPPORTING_AGENTS = List.of("AudibleAlarm", "ClusterMon", "Delay", "Dummy",
-            "IPaddr", "IPaddr2", "IPsrcaddr", "IPv6addr", "LinuxSCSI", "MailTo", "NodeUtilization", "Route", "SendArp",
-            "SysInfo", "VIPArip", "WinPopup", "aliyun-vpc-move-ip", "aws-vpc-move-ip", "aws-vpc-route53", "awseip",
-            "awsvip", "azure-lb", "clvm", "dnsupdate", "ethmonitor", "gcp-ilb", "gcp-pd-move", "gcp-vpc-move-ip",
-            "gcp-vpc-move-route", "gcp-vpc-move-vip", "iface-bridge", "iface-macvlan", "iface-vlan", "iscsi",
-            "lvmlockd", "mpathpersist", "ocivip", "openstack-cinder-volume", "openstack-floating-ip",
-            "openstack-virtual-ip", "ovsmonitor", "pingd", "portblock", "scsi2reservation", "sfex", "sg_persist",
-            "storage-mon", "symlink");
 
     private InstanceWarnings() {}
 
@@ -52,10 +42,6 @@ public final class InstanceWarnings {
     }
 
     private static boolean mayBeService(ResourceSpec resource) {
-        if (!(resource.kind() instanceof OcfAgent ocf)) {
-            return false;
-        }
-        var type = ocf.agent().substring(ocf.agent().indexOf(':') + 1);
-        return !SharedStorage.isStorageAgent(type) && !SUPPORTING_AGENTS.contains(type);
+        return resource.kind() instanceof OcfAgent agent && !AgentTypes.isSupporting(agent);
     }
 }

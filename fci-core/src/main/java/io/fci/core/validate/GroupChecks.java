@@ -3,6 +3,7 @@ package io.fci.core.validate;
 import io.fci.core.placement.Majority;
 import io.fci.core.placement.Placement;
 import io.fci.core.placement.Verdicts;
+import io.fci.core.state.AgentTypes;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -50,10 +51,13 @@ final class GroupChecks {
             case LEASE_AND_FENCE -> {
                 var lacking = possibleNodes(state, group, node -> !canBeFenced(state, node));
                 yield CheckId.FENCING_POLICY.result(lacking.isEmpty() ? Verdict.PASS : Verdict.FAILURE, group.name(),
-                        lacking.isEmpty()
-                                ? "all its nodes have a fencing device"
-                                : "a failover would wait for an operator, because no node can fence "
-                                        + Verdicts.join(lacking),
+                        group.probes().uncovered().stream().findFirst()
+                                .map(name -> "the lease does not cover " + name + ", so the group needs fencing; ")
+                                .orElse("")
+                                + (lacking.isEmpty()
+                                        ? "all its nodes have a fencing device"
+                                        : "a failover would wait for an operator, because no node can fence "
+                                                + Verdicts.join(lacking)),
                         "Add a device with fci node fencing NODE --set, which another node may run.")
                         .measured(lacking.size(), 0, "nodes");
             }
@@ -62,6 +66,14 @@ final class GroupChecks {
     }
 
     private static CheckResult leaseOnly(State state, Group group, Map<NodeName, Boolean> watchdogs) {
+        // Only below the feature level that makes such a group wait for fencing.
+        var uncovered = AgentTypes.knownToDelegate(group.name(), group.spec());
+        if (!uncovered.isEmpty()) {
+            return CheckId.FENCING_POLICY.failure(group.name(),
+                    "the lease does not cover " + uncovered.getFirst().name()
+                            + ", and the group fails over without fencing",
+                    "Use the takeover policy lease-and-fence or manual.");
+        }
         if (group.spec().resources().stream().allMatch(each -> SharedStorage.needingFencing(each.kind()).isEmpty())) {
             return CheckId.FENCING_POLICY.pass(group.name(), "its takeover policy needs no fencing device");
         }

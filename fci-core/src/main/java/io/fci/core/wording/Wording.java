@@ -266,6 +266,10 @@ public final class Wording {
             case IS_DOWN -> "is down ({0})";
             case OUTSIDE_SERVICE_MAY_RUN -> "work that it handed to systemd, Docker or atd may still run on {0};"
                     + " stop it before you bring the group online";
+            case RUNS_OUTSIDE_LEASE -> "{0} of {1} runs outside the lease, so the group fails over only after fencing"
+                    + " or confirmation";
+            case ON_SHARED_DISK -> "{0} of {1} is on a disk that another node shares, so the group fails over only"
+                    + " after fencing or confirmation";
             case UNTRACKED_WORK_ON -> "FCI cannot stop work that the group handed to systemd or atd on {0};"
                     + " take the group offline and stop that work first";
             case MANUAL_START_ONLY -> "its priority is 0, so only an operator can start it";

@@ -1,5 +1,6 @@
 package io.fci.guard.linux;
 
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
@@ -45,6 +46,7 @@ public final class StorageCalls {
     private static final int MS_REC = 0x4000;
     private static final int MS_SLAVE = 0x80000;
     private static final int UMOUNT_NOFOLLOW = 8;
+    private static final long FS_IOC_FIEMAP = 0xc020660bL;
     private static final int BLOCK_BYTES = 4096;
 
     /// Linking a signature costs a short-lived process more than all its calls, so they share one. On amd64 and arm64
@@ -76,6 +78,44 @@ public final class StorageCalls {
             if (call("read", file.number, arena.allocate(BLOCK_BYTES, BLOCK_BYTES).address(), BLOCK_BYTES) == 0) {
                 throw new IOException(device + " has size 0");
             }
+        }
+    }
+
+    /// Bypasses the page cache, unless the file's own file system cannot. Returns fewer bytes at the end of the file.
+    ///
+    /// @param offset like `length`, a multiple of 4,096
+    public static byte[] readDirectly(Path path, long offset, int length) throws SystemCallException {
+        try (var arena = Arena.ofConfined(); var file = openDirectly(path)) {
+            var buffer = arena.allocate(length, BLOCK_BYTES);
+            return buffer.asSlice(0, call("pread", file.number, buffer.address(), length, offset)).toArray(JAVA_BYTE);
+        }
+    }
+
+    private static OpenFile openDirectly(Path path) throws SystemCallException {
+        try {
+            return open(path, O_DIRECT);
+        } catch (SystemCallException e) {
+            if (e.errno() != EINVAL) {
+                throw e;
+            }
+            return open(path, 0);
+        }
+    }
+
+    /// Writes and flushes a file that never appears in `directory`.
+    ///
+    /// @param commit also flushes the whole file system
+    /// @return the file's offset on its device
+    public static long writeUnnamedBlock(Path directory, byte[] bytes, boolean commit) throws SystemCallException {
+        try (var arena = Arena.ofConfined(); var file = open(directory, O_TMPFILE | O_WRONLY)) {
+            call("write", file.number, arena.allocateFrom(JAVA_BYTE, bytes).address(), bytes.length);
+            call(commit ? "syncfs" : "fsync", file.number);
+            // A struct fiemap with room for one extent: fm_length, fm_extent_count, and that extent's fe_physical.
+            var map = arena.allocate(32 + 56, 8);
+            map.set(JAVA_LONG, 8, bytes.length);
+            map.set(JAVA_INT, 24, 1);
+            call("ioctl", file.number, FS_IOC_FIEMAP, map.address());
+            return map.get(JAVA_LONG, 40);
         }
     }
 

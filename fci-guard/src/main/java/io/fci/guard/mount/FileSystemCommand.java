@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Set;
 
 /// `fci-file-system start|monitor|stop DEVICE DIRECTORY TYPE OPTIONS repair|skip`, which the guard runs for a
-/// `file_system` resource. Exits with 0, or with 1 and a reason.
+/// `file_system` resource. Exits with 0, or with 1 and a reason. The action `mark` is [DiskSample#mark].
 public final class FileSystemCommand {
     static final String RECORDS = "/run/fci-file-system";
 
-    private static final Set<String> ACTIONS = Set.of("start", "monitor", "stop", MonitorServer.ACTION);
+    private static final Set<String> ACTIONS = Set.of("start", "monitor", "stop", "mark", MonitorServer.ACTION);
     private static final String LEASE_FILE = "FCI_LEASE_FILE";
     private static final int USAGE = 64;
     private static final long MAX_PATIENCE_MILLIS = 15_000;
@@ -64,6 +64,10 @@ public final class FileSystemCommand {
         var records = Path.of(RECORDS);
         var spec = new MountSpec(definition.get(0), definition.get(1), definition.get(2),
                 new MountOptions(definition.get(3)));
+        if (action.equals("mark")) {
+            System.out.println(DiskSample.mark(spec));
+            return;
+        }
         var server = MonitorServer.of(records, environment.getOrDefault("FCI_NODE", ""), environment.get("FCI_GROUP"),
                 environment.get("FCI_RESOURCE"));
         if (action.equals(MonitorServer.ACTION)) {

@@ -169,6 +169,11 @@ public final class GuardCodec {
             case ProbeRequest.IdentifyProcess r -> spawn(out.tag(10), r.program());
             case ProbeRequest.IdentifyListeners r -> spawn(out.tag(11), r.program());
             case ProbeRequest.FindUncontained r -> out.tag(4).text(r.group()).text(r.resource());
+            case ProbeRequest.FindDelegation r -> out.tag(13).text(r.group()).text(r.resource());
+            case ProbeRequest.SampleDisk r -> {
+                storage(out.tag(14), r.storage());
+                out.i64(r.offset()).flag(r.evenIfUnused());
+            }
             case ProbeRequest.Run r -> spawn(out.tag(5).i32(r.command().limitMillis()), r.command().program());
             case ProbeRequest.IdentifyStorage r -> storage(out.tag(6), r.storage());
             case ProbeRequest.IdentifyUnit r -> out.tag(7).text(r.unit()).list(r.claimed(), Packer::text);
@@ -212,6 +217,8 @@ public final class GuardCodec {
             case 10 -> new ProbeRequest.IdentifyProcess(spawn(in));
             case 11 -> new ProbeRequest.IdentifyListeners(spawn(in));
             case 12 -> new ProbeRequest.PlanUnit(in.text(), in.list(Unpacker::text));
+            case 13 -> new ProbeRequest.FindDelegation(in.text(), in.text());
+            case 14 -> new ProbeRequest.SampleDisk(storage(in), in.i64(), in.flag());
             default -> throw new WireException("unknown kind of probe");
         };
     }

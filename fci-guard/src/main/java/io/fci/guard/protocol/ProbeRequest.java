@@ -30,8 +30,18 @@ public sealed interface ProbeRequest {
     /// Does the running resource have a process that a lease expiry would not kill?
     record FindUncontained(String group, String resource) implements ProbeRequest {}
 
+    /// Has the running resource requested a service from systemd or Docker, or has it no process at all?
+    record FindDelegation(String group, String resource) implements ProbeRequest {}
+
     /// Which devices, image or share does the storage resolve to on this node?
     record IdentifyStorage(FindMount storage) implements ProbeRequest {}
+
+    /// What does the device hold? If the storage is a device or an image, the answer is `true` or `false` for whether
+    /// it is mounted for writing, a space, and a digest.
+    ///
+    /// @param offset of a block to read besides the superblocks
+    /// @param evenIfUnused otherwise a device is read only if it is mounted for writing
+    record SampleDisk(FindMount storage, long offset, boolean evenIfUnused) implements ProbeRequest {}
 
     /// Which services run for this unit, by their real names?
     ///

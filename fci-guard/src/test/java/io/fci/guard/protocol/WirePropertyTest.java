@@ -172,6 +172,11 @@ class WirePropertyTest {
         return Arbitraries.oneOf(adopt, spawn, stoppable, combined, examine, add, probe, tunnel,
                 Combinators.combine(claims(), groupTerms()).as(HandsRequest.Open::new),
                 claims().map(HandsRequest.Left::new),
+                Combinators.combine(names(), names()).as(ProbeRequest.FindDelegation::new)
+                        .map(HandsRequest.Inspect::new),
+                Combinators.combine(texts(), ports()).as((text, offset) -> new HandsRequest.Inspect(
+                        new ProbeRequest.SampleDisk(new ProbeRequest.FindMount(text, "/srv", "xfs", ""), offset,
+                                offset % 2 == 0))),
                 names().map(ProbeRequest.FindLinkFault::new).map(HandsRequest.Inspect::new),
                 Combinators.combine(texts(), ports()).as(ProbeRequest.Ping::new).map(HandsRequest.Inspect::new),
                 Combinators.combine(names(), texts()).as(HandsRequest.Need::new),

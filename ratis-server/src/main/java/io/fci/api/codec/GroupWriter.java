@@ -198,7 +198,10 @@ public final class GroupWriter {
                     .setBlocksStart(finding.blocksStart());
         }
         ProbeResults.hold(state, group).map(Wording::of).ifPresent(message::setProbeWait);
-        group.epochState().takeover().map(SpecWriter::write).ifPresent(message::setEarlierTakeover);
+        if (group.takeover() != group.spec().takeover()) {
+            message.setEarlierTakeover(SpecWriter.write(group.takeover()));
+        }
+        group.probes().uncovered().forEach(name -> message.addNeedsFencing(ApiNames.of(group.name(), name)));
         for (var resource : group.spec().resources()) {
             if (resource.kind() instanceof ResourceKind.Program program && program.needsStopAction()) {
                 message.addNotCoveredByLease(ApiNames.of(group.name(), resource.name()));

@@ -43,6 +43,7 @@ final class ProbeCodec {
             result.fingerprints().forEach((name, value) -> message.addFingerprints(encode(name, List.of(value))));
             result.listeners().forEach((name, values) -> message.addListeners(encode(name, values)));
             result.aheadAt().ifPresent(message::setAheadAt);
+            result.uncovered().forEach(name -> message.addUncovered(name.value()));
         });
         return out.build();
     }
@@ -65,7 +66,8 @@ final class ProbeCodec {
                     }
                     return fingerprints(each, place).getFirst();
                 }), at.map("listeners", in.getListenersList(), ProbeCodec::resource, ProbeCodec::fingerprints),
-                in.hasAheadAt() ? OptionalLong.of(at.natural("ahead_at", in.getAheadAt())) : OptionalLong.empty());
+                in.hasAheadAt() ? OptionalLong.of(at.natural("ahead_at", in.getAheadAt())) : OptionalLong.empty(),
+                new TreeSet<>(at.list("uncovered", in.getUncoveredList(), RESOURCE)));
     }
 
     private static ProbeProto.CommandFingerprints encode(ResourceName resource, List<String> fingerprints) {
@@ -95,6 +97,7 @@ final class ProbeCodec {
         probes.listeners().forEach((name, values) -> out.addListeners(encode(name, values)));
         probes.cleanAt().forEach((node, time) -> out.addCleanAtBuilder().setNode(node.value()).setTime(time));
         probes.rechecks().forEach(node -> out.addRechecks(node.value()));
+        probes.uncovered().forEach(name -> out.addUncovered(name.value()));
         return out.build();
     }
 
@@ -112,7 +115,8 @@ final class ProbeCodec {
                 at.map("listeners", in.getListenersList(), ProbeCodec::resource, ProbeCodec::fingerprints),
                 at.map("clean_at", in.getCleanAtList(), (each, place) -> NODE.apply(each.getNode(), place.in("node")),
                         ProbeCodec::time),
-                new TreeSet<>(at.list("rechecks", in.getRechecksList(), NODE)));
+                new TreeSet<>(at.list("rechecks", in.getRechecksList(), NODE)),
+                new TreeSet<>(at.list("uncovered", in.getUncoveredList(), RESOURCE)));
     }
 
     private static long time(ProbeProto.ProbeState.CleanTime in, At at) {

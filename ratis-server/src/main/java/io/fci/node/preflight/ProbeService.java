@@ -8,6 +8,8 @@ import io.fci.proto.journal.ProbesProto.ProbeGroupsReply;
 import io.fci.proto.journal.ProbesProto.ProbeGroupsRequest;
 import io.fci.proto.journal.ProbesProto.ProbeResourceReply;
 import io.fci.proto.journal.ProbesProto.ProbeResourceRequest;
+import io.fci.proto.journal.ProbesProto.SampleDiskReply;
+import io.fci.proto.journal.ProbesProto.SampleDiskRequest;
 import io.fci.transport.ClusterIdCheck;
 import io.fci.transport.guard.HandsRefused;
 import io.grpc.Context;
@@ -16,8 +18,8 @@ import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
-/// Runs the probes that [PeerProbes] and [StandbyCheck] request. The server that carries it must admit nodes of the
-/// cluster only.
+/// Runs the probes that [PeerProbes], [StandbyCheck] and [DiskComparison] request. The server that carries it must
+/// admit nodes of the cluster only.
 public final class ProbeService extends NodeProbesGrpc.NodeProbesImplBase {
     static final int MAX_GROUPS = 32;
     /// A probe that hangs outlasts its caller.
@@ -62,16 +64,36 @@ public final class ProbeService extends NodeProbesGrpc.NodeProbesImplBase {
 
     @Override
     public void probeResource(ProbeResourceRequest request, StreamObserver<ProbeResourceReply> caller) {
-        if (ClusterIdCheck.rejects(clusterId, request.getClusterId(), caller)) {
-            return;
-        }
-        if (loop.filter(probes -> probes.hasApplied(request.getRevision())).isEmpty()) {
-            caller.onError(Status.UNAVAILABLE.withDescription("this node is catching up").asRuntimeException());
+        if (rejects(request.getClusterId(), request.getRevision(), caller)) {
             return;
         }
         answer(caller, resourceCalls, probes -> ProbeResourceReply.newBuilder()
                 .setActive(probes.isActive(new GroupName(request.getGroup()), new ResourceName(request.getResource())))
                 .build());
+    }
+
+    @Override
+    public void sampleDisk(SampleDiskRequest request, StreamObserver<SampleDiskReply> caller) {
+        if (rejects(request.getClusterId(), request.getRevision(), caller)) {
+            return;
+        }
+        answer(caller, resourceCalls, probes -> probes.disks()
+                .use(new GroupName(request.getGroup()), new ResourceName(request.getResource()), request.getOffset(),
+                        request.getDigest())
+                .map(use -> SampleDiskReply.newBuilder().setMounted(use.mounted()).setDigest(use.digest())
+                        .setMarkOffset(use.markOffset()).build())
+                .orElse(SampleDiskReply.getDefaultInstance()));
+    }
+
+    private boolean rejects(String callersCluster, long revision, StreamObserver<?> caller) {
+        if (ClusterIdCheck.rejects(clusterId, callersCluster, caller)) {
+            return true;
+        }
+        boolean behind = loop.filter(probes -> probes.hasApplied(revision)).isEmpty();
+        if (behind) {
+            caller.onError(Status.UNAVAILABLE.withDescription("this node is catching up").asRuntimeException());
+        }
+        return behind;
     }
 
     private <T> void answer(StreamObserver<T> caller, Semaphore calls, Call<T> call) {

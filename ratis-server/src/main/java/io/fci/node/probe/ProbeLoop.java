@@ -51,6 +51,8 @@ public final class ProbeLoop implements AutoCloseable {
     private final Semaphore releases = new Semaphore(MAX_RELEASES);
     private final Set<NodeName> overdue = ConcurrentHashMap.newKeySet();
     private final BackgroundTask task;
+    private final LocalDisks disks;
+    private final DelegationWatch delegations;
 
     /// @param fatal terminates the daemon; starts would otherwise wait for this node forever
     public ProbeLoop(NodeName self, Journal journal, GuardProbes guard, UnitStates units, PausableClock clock,
@@ -61,6 +63,7 @@ public final class ProbeLoop implements AutoCloseable {
         this.fatal = fatal;
         this.processes = new ProcessProber(self, guard);
         this.prober = new ResourceProber(self, guard, units, new DuplicateFinder(guard, clock), processes);
+        this.disks = new LocalDisks(journal, guard);
         this.schedule = new ProbeSchedule(self);
         this.task = new BackgroundTask("probe", fatal).wakeOn(journal.changes(this::isRelevant));
         units.follow(unit -> {
@@ -70,6 +73,7 @@ public final class ProbeLoop implements AutoCloseable {
             task.wake();
         });
         task.start(Duration.ZERO, this::step);
+        this.delegations = new DelegationWatch(self, journal, prober, fatal);
     }
 
     private boolean isRelevant(Change change) {
@@ -150,6 +154,10 @@ public final class ProbeLoop implements AutoCloseable {
             task.wake();
         }
         return findings.stream().anyMatch(finding -> finding.kind() == ProbeFinding.Kind.ACTIVE);
+    }
+
+    public LocalDisks disks() {
+        return disks;
     }
 
     public boolean hasApplied(long revision) {
@@ -239,5 +247,6 @@ public final class ProbeLoop implements AutoCloseable {
     @Override
     public void close() {
         task.close();
+        delegations.close();
     }
 }

@@ -110,6 +110,20 @@ final class ResourceProber {
         return findings;
     }
 
+    /// Why the work of an agent that this node runs is outside the lease; empty if nothing shows that. The agent is
+    /// asked after the guard, because a service that has just crashed has no process either.
+    Optional<String> delegation(Round round, ResourceSpec resource) throws HandsRefused {
+        var evidence = guard.findDelegation(round.group().name().value(), resource.name().value());
+        try {
+            return evidence.isPresent() && monitor(round, resource, (OcfAgent) resource.kind()).isPresent()
+                    ? evidence
+                    : Optional.empty();
+        } catch (Inconclusive e) {
+            LOG.debug("An agent does not tell whether it runs: resource={} error={}", resource.name(), e.getMessage());
+            return Optional.empty();
+        }
+    }
+
     static boolean isTemporary(HandsRefused refusal) {
         return refusal.reason() == HandsRefused.Reason.UNREACHABLE || refusal.reason() == HandsRefused.Reason.BUSY;
     }

@@ -42,6 +42,13 @@ public final class GuardProbes {
                 () -> new ProbeRequest.IdentifyStorage(new ProbeRequest.FindMount(device, directory, type, options)));
     }
 
+    /// Empty if the storage is no device or image, or if it is not mounted for writing and `evenIfUnused` is false.
+    public Optional<DiskReading> sampleDisk(String device, String directory, String type, String options, long offset,
+            boolean evenIfUnused) throws HandsRefused {
+        return find(() -> new ProbeRequest.SampleDisk(new ProbeRequest.FindMount(device, directory, type, options),
+                offset, evenIfUnused)).map(DiskReading::parse);
+    }
+
     public Set<String> identifyUnit(String unit) throws HandsRefused {
         return identities(() -> new ProbeRequest.IdentifyUnit(unit, claimedBeside(unit)));
     }
@@ -93,6 +100,11 @@ public final class GuardProbes {
 
     public Optional<String> findUncontained(String group, String resource) throws HandsRefused {
         return find(() -> new ProbeRequest.FindUncontained(group, resource));
+    }
+
+    /// What suggests that the running resource has handed its work to another daemon.
+    public Optional<String> findDelegation(String group, String resource) throws HandsRefused {
+        return find(() -> new ProbeRequest.FindDelegation(group, resource));
     }
 
     /// @return why the interface carries no traffic; empty if it is up and has a carrier

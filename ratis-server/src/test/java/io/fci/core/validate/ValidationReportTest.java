@@ -12,12 +12,14 @@ import io.fci.core.ScenarioChanges;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
+import io.fci.core.state.Feature;
 import io.fci.core.state.FileSystem;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.GroupSpec;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.OcfAgent;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.ResourcePolicy;
 import io.fci.core.state.ResourceSpec;
@@ -112,6 +114,20 @@ class ValidationReportTest {
         assertThat(verdicts("fencing.policy")).containsExactly(SKIPPED);
         reports.put(B, reports.get(A));
         assertThat(verdicts("fencing.policy")).containsExactly(PASS);
+    }
+
+    @Test
+    void aStoredAgentThatEscapesTheLeaseFailsBeforeAndAfterTheUpgrade() {
+        var guest = new ResourceSpec(new ResourceName("guest"), List.of(), ResourcePolicy.DEFAULT,
+                new OcfAgent("heartbeat:VirtualDomain", Sorted.empty(), List.of(), 1_000, List.of(), true));
+        accept(new Command.CreateGroup(new GroupName("vm"), new GroupSpec(List.of(), List.of(),
+                GroupSpec.FailoverPolicy.DEFAULT, List.of(guest), "", Takeover.LEASE), Sorted.empty(),
+                Group.Desired.OFFLINE));
+        assertThat(report("fencing.policy")).anyMatch(
+                result -> result.verdict() == FAILURE && result.message().contains("fails over without fencing"));
+        accept(new Command.RaiseLevel(Feature.UNCOVERED_RESOURCES.level()));
+        assertThat(report("fencing.policy")).anyMatch(result -> result.verdict() == FAILURE
+                && result.message().matches("the lease does not cover guest.*would wait for an operator.*"));
     }
 
     @Test

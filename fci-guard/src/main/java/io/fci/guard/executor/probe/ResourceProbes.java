@@ -18,6 +18,7 @@ import io.fci.guard.linux.Link;
 import io.fci.guard.linux.RouteNetlink;
 import io.fci.guard.log.Level;
 import io.fci.guard.log.Log;
+import io.fci.guard.mount.DiskSample;
 import io.fci.guard.mount.MountProbe;
 import io.fci.guard.protocol.HandsAnswer;
 import io.fci.guard.protocol.HandsReason;
@@ -65,6 +66,7 @@ public final class ResourceProbes {
     private final Examinations programs;
     private final Chores chores;
     private final LeaseFiles leaseFiles;
+    private final EpochTable epochs;
     private final Lookout lookout;
     private final Lookout startLookout;
     private final ProcessTable table;
@@ -85,6 +87,7 @@ public final class ResourceProbes {
         this.programs = programs;
         this.chores = chores;
         this.leaseFiles = leaseFiles;
+        this.epochs = epochs;
         this.lookout = new Lookout(MAX_UNFINISHED_SEARCHES, MAX_CONCURRENT, timeoutNanos, timerClock, log);
         this.startLookout = new Lookout(MAX_UNFINISHED_START_SEARCHES, 0, timeoutNanos, timerClock, log);
         this.table = new ProcessTable(log);
@@ -131,6 +134,7 @@ public final class ResourceProbes {
                             () -> MountProbe.activeMount(device, directory, type, options, this::onePerMountView))));
             case ProbeRequest.IdentifyStorage(var at) -> reply.accept(bounded(request, at.device(), () -> Optional.of(
                     String.join("\n", MountProbe.identities(at.device(), at.directory(), at.type(), at.options())))));
+            case ProbeRequest.SampleDisk sample -> reply.accept(demo ? said(Optional.empty()) : sampleDisk(sample));
             case ProbeRequest.IdentifyUnit(var unit, var claimed) -> reply.accept(bounded(request, unit,
                     () -> Optional.of(String.join("\n", new UnitPlanner(Path.of("/"), claimed).services(unit)))));
             case ProbeRequest.PlanUnit(var unit, var claimed) -> reply.accept(bounded(request, unit,
@@ -147,10 +151,25 @@ public final class ResourceProbes {
                                     .collect(Collectors.joining("\n")))));
             case ProbeRequest.FindUncontained(var group, var resource) ->
                 reply.accept(said(machine.processes().uncontained(group, resource)));
+            case ProbeRequest.FindDelegation(var group, var resource) ->
+                reply.accept(said(demo ? Optional.empty() : delegation(group, resource)));
             case ProbeRequest.FindLinkFault(var name) -> reply.accept(said(linkFault(name)));
             case ProbeRequest.Ping(var literal, var limitMillis) -> reply.accept(said(ping(literal, limitMillis)));
             case ProbeRequest.Run(var command) -> run(command, reply);
         }
+    }
+
+    private Optional<String> delegation(String group, String resource) throws IOException {
+        var epoch = epochs.openOf(group);
+        if (epoch.isEmpty()) {
+            return Optional.empty();
+        }
+        if (machine.processes().awaitedService(epoch.get(), resource).isPresent()) {
+            return Optional.of("has requested a service from systemd or Docker");
+        }
+        return machine.processes().members(epoch.get(), resource).isEmpty()
+                ? Optional.of("has no process")
+                : Optional.empty();
     }
 
     /// Refuses if a search finds a process, fails or takes long. The daemon then asks for each process by itself, and
@@ -197,6 +216,14 @@ public final class ResourceProbes {
         // A search that is already running misses a process that has started since it began.
         return said(lookout.lookAnew(key,
                 look(program.argv().getFirst(), () -> withTable(() -> processes.find(program, fingerprints)))));
+    }
+
+    /// The order of two samples matters, so none joins an older one.
+    private HandsAnswer sampleDisk(ProbeRequest.SampleDisk request) throws IOException, RefusedException {
+        var at = request.storage();
+        return said(lookout.lookAnew(request, look(at.device(), () -> withTable(() -> DiskSample.of(at.device(),
+                at.directory(), at.type(), at.options(), request.offset(), request.evenIfUnused(),
+                this::onePerMountView).map(sample -> sample.writable() + " " + sample.digest())))));
     }
 
     private List<Integer> onePerMountView() throws IOException {

@@ -1,0 +1,31 @@
+package io.fci.core.preflight;
+
+import io.fci.core.state.AgentTypes;
+import io.fci.core.state.Feature;
+import io.fci.core.state.Group;
+import io.fci.core.state.NodeName;
+import io.fci.core.state.OcfAgent;
+import io.fci.core.state.Ownership.Intent;
+import io.fci.core.state.ResourceSpec;
+import io.fci.core.state.ResourceState;
+import io.fci.core.state.State;
+import java.util.List;
+
+/// Selects the OCF agents for which an owner verifies that their work runs under its lease.
+public final class DelegationSuspects {
+    private DelegationSuspects() {}
+
+    /// During maintenance, an operator may have restarted the service by hand.
+    public static List<ResourceSpec> of(State state, Group group, NodeName node) {
+        if (!Feature.UNCOVERED_RESOURCES.isIn(state) || group.owner()
+                .filter(owner -> owner.node().equals(node) && owner.intent() instanceof Intent.Run).isEmpty()) {
+            return List.of();
+        }
+        return AgentTypes.relyingOnLease(group.name(), group.spec()).stream()
+                .filter(each -> !AgentTypes.isSupporting((OcfAgent) each.kind())
+                        && group.resource(each.name()).phase() == ResourceState.Phase.ONLINE
+                        && !group.probes().uncovered().contains(each.name())
+                        && !group.former().containsKey(each.name()) && !group.holds().maintains(each.name()))
+                .toList();
+    }
+}
