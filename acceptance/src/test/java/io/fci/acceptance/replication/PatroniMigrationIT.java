@@ -62,9 +62,10 @@ class PatroniMigrationIT {
         db.sharePgBackRestRepository();
         db.moveWalToItsVolume("n1");
         page.define("data=" + db.data);
+        db.lab.plan.nodes().forEach(node -> db.sh(node,
+                "echo 'host replication all samenet trust' >> /etc/postgresql/" + db.version + "/main/pg_hba.conf"));
         page.run(LEADER, """
                 install -d -o postgres /srv/space/main
-                echo 'host replication all samenet trust' >> /etc/postgresql/$version/main/pg_hba.conf
                 pg_ctlcluster $version main start -o '-F --wal_level=minimal --max_wal_senders=0'
                 runuser -u postgres -- psql -v ON_ERROR_STOP=1 <<SQL
                 create role replicator login replication password 'rep-pass';

@@ -8,7 +8,6 @@ import io.fci.core.state.CopyPosition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Keeps a copy away from a primary that lacks one of its acknowledged commits, because following it would erase them.
 /// Such a primary was promoted from a restored disk.
@@ -19,6 +18,9 @@ final class PgDivergenceCheck {
     /// The primary that `kept` is about.
     private Optional<CopyGoal.Follow> checked = Optional.empty();
     private boolean kept;
+    /// Whether this process has followed or been a primary. Otherwise the log may have been restored while it was away,
+    /// and have handed out its term again.
+    private boolean knowsTerms;
     private String problem = "";
 
     PgDivergenceCheck(PgDriver driver, AcknowledgedFile acknowledged) {
@@ -32,6 +34,7 @@ final class PgDivergenceCheck {
         var dataId = driver.seen.dataId;
         var commit = acknowledged.of(dataId);
         if (commit.isEmpty() || dataId.equals(goal.discard()) || driver.seen.lead(goal).isPresent()) {
+            knowsTerms |= !dataId.isEmpty() && !(goal.task() instanceof CopyGoal.Seal);
             checked = Optional.empty();
             kept = false;
             problem = "";
@@ -46,22 +49,24 @@ final class PgDivergenceCheck {
             checked = included.map(_ -> primary);
             kept = included.map(answer -> !answer).orElse(kept);
         }
-        return checked.isPresent() && !kept ? goal : goal.withTask(new CopyGoal.Seal());
+        boolean follows = checked.isPresent() && !kept;
+        knowsTerms |= follows;
+        return follows ? goal : goal.withTask(new CopyGoal.Seal());
     }
 
     /// Empty until the primary has answered, if it has to be asked.
     private Optional<Boolean> includes(CopyGoal.Follow primary, CopyPosition commit, long now)
             throws IOException, InterruptedException, CopyFailure {
         if (commit.term() == primary.term()) {
-            // A log that was restored as well hands out the same term again.
             return Optional.of(driver.timelines.fork(commit.term()).map(primary.fork()::equals).orElse(true));
         }
-        var known = Stream
-                .concat(driver.timelines.ancestorsOf(primary.fork().term()).stream(), Stream.of(primary.fork()))
-                .toList();
-        return (known.stream().anyMatch(end -> end.term() == commit.term()) ? Optional.of(known) : ask(primary, now))
-                .map(history -> history.stream()
-                        .anyMatch(end -> end.term() == commit.term() && end.offset() >= commit.offset()));
+        if (knowsTerms && commit.term() == primary.fork().term()) {
+            // The usual failover, which must not wait for a question.
+            return Optional.of(commit.offset() <= primary.fork().offset());
+        }
+        var start = driver.timelines.fork(commit.term());
+        return ask(primary, now).map(history -> start.map(history::contains).orElse(true)
+                && history.stream().anyMatch(end -> end.term() == commit.term() && end.offset() >= commit.offset()));
     }
 
     private Optional<List<CopyPosition>> ask(CopyGoal.Follow primary, long now)
@@ -77,6 +82,7 @@ final class PgDivergenceCheck {
     void describe() {
         if (kept) {
             driver.seen.faults.add(CopyFacts.Fault.HAS_LOST_COMMITS);
+            driver.seen.remark("it does not follow the primary, which would erase acknowledged commits");
         }
         if (checked.isEmpty() && !problem.isEmpty()) {
             driver.seen.note = problem;

@@ -22,14 +22,14 @@ final class PgHealth {
     private static final int CHECKS_PER_CERTIFICATE = 5;
     private static final int MAX_ARCHIVE_FAILURES = 3;
     private static final String OUT_OF_TRANSACTION_IDS = "54000";
+    private static final Set<String> UNREADABLE_FILE = Set.of("58P01", "42501");
     private static final String READ_ONLY = "default_transaction_read_only";
     /// It forces a commit record and a flush, without a table.
     static final String COMMIT = "select pg_logical_emit_message(true, 'fci', '')";
     /// As the server parses them, without comments and FCI's own rules, and with included files.
     private static final String ACCESS_RULES = "select type, database, user_name, address, netmask, auth_method, options"
             + " from pg_hba_file_rules where user_name is distinct from '{" + PgPrimaryAccess.ROLE + "}'"
-            + " and (type, database, auth_method) is distinct from ('local', '{postgres}'::text[], 'peer');"
-            + " select map_name, sys_name, pg_username from pg_ident_file_mappings";
+            + " and (type, database, auth_method) is distinct from ('local', '{postgres}'::text[], 'peer')";
 
     private final PgLayout layout;
     private final PgServer server;
@@ -219,7 +219,19 @@ final class PgHealth {
         }
         driver.settings.readPendingRestart(session);
         driver.settings.reload(goal, server);
-        accessRules = Integer.toHexString(session.query(ACCESS_RULES).toString().hashCode());
+        accessRules = Integer.toHexString((session.query(ACCESS_RULES).toString() + userMaps(session)).hashCode());
+    }
+
+    /// A server without a readable `pg_ident.conf` runs without maps, but its view fails.
+    private static List<List<String>> userMaps(PgSession session) throws IOException {
+        try {
+            return session.query("select map_name, sys_name, pg_username from pg_ident_file_mappings");
+        } catch (PgSession.Rejected e) {
+            if (!UNREADABLE_FILE.contains(e.code)) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 
     private void inspectSlots(PgSession session, boolean primary, Findings found) throws IOException {

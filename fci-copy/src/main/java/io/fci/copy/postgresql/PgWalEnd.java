@@ -9,14 +9,16 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongBinaryOperator;
+import java.util.function.ToLongFunction;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Finds the end of a copy's WAL without its server.
 final class PgWalEnd {
     private static final Pattern RECORD = Pattern.compile(
-            "\\(rec/tot\\): *[0-9]+/ *([0-9]+), tx: *[0-9]+, lsn: ([0-9A-F]{1,8}/[0-9A-F]{1,8}),");
+            "\\(rec/tot\\): *[0-9]+/ *([0-9]+), tx: *[0-9]+, lsn: ([0-9A-F]{1,8}/[0-9A-F]{1,8}),"
+                    + "(.* desc: SWITCH)?");
     private static final int MAX_SEGMENTS = 4;
 
     private PgWalEnd() {}
@@ -25,11 +27,17 @@ final class PgWalEnd {
     static CopyPosition of(PgLayout layout) throws IOException, InterruptedException {
         var pages = new WalPages(Long.parseLong(layout.control().getOrDefault("WAL block size", "8192")),
                 WalFiles.of(layout).segmentBytes());
-        return inLastRecord(layout, pages::endOfRecord);
+        return inLastRecord(layout, record -> record.group(3) == null
+                ? pages.endOfRecord(start(record), Long.parseLong(record.group(1)))
+                : pages.endOfSwitch(start(record)));
     }
 
-    /// @param offset of the result, from the start and the length of the last whole record
-    private static CopyPosition inLastRecord(PgLayout layout, LongBinaryOperator offset)
+    private static long start(MatchResult record) {
+        return PgTimelines.offset(record.group(2));
+    }
+
+    /// @param offset of the result, from the last whole record
+    private static CopyPosition inLastRecord(PgLayout layout, ToLongFunction<MatchResult> offset)
             throws IOException, InterruptedException {
         if (!Files.isExecutable(layout.bin().resolve("pg_waldump"))) {
             return CopyPosition.UNKNOWN;
@@ -52,7 +60,7 @@ final class PgWalEnd {
                             Stream.of("--path", layout.wal().toString(), wal.name(first), wal.name(last))).toList()),
                     Map.of("LC_ALL", "C"), PgLayout.TOOL_TIMEOUT);
             var end = RECORD.matcher(dump.output()).results().mapToLong(
-                    each -> offset.applyAsLong(PgTimelines.offset(each.group(2)), Long.parseLong(each.group(1)))).max();
+                    offset).max();
             if (end.isPresent()) {
                 return new CopyPosition(first.timeline(), end.getAsLong());
             }
@@ -73,7 +81,7 @@ final class PgWalEnd {
         // The programs of another major version cannot read it.
         var end = DurableFile.read(data.resolve("PG_VERSION")).strip().equals(Integer.toString(layout.version()))
                 // Nodes of all releases compare this position, so it stays one byte past the start of the record.
-                ? inLastRecord(layout, (start, _) -> start + 1)
+                ? inLastRecord(layout, record -> start(record) + 1)
                 : CopyPosition.UNKNOWN;
         var forks = new PgTimelines(layout.wal()).ancestorsOf(end.term());
         return Optional.of(new FormerData(PgData.systemIdentifier(data), end,

@@ -4,6 +4,7 @@ package io.fci.copy.postgresql;
 record WalPages(long pageBytes, long segmentBytes) {
     private static final int HEADER_BYTES = 24;
     private static final int SEGMENT_HEADER_BYTES = 40;
+    private static final int SWITCH_BYTES = 24;
     private static final int ALIGNMENT = 8;
 
     private int headerBytes(long page) {
@@ -14,6 +15,11 @@ record WalPages(long pageBytes, long segmentBytes) {
     long endOfPreviousRecord(long start) {
         long page = start - start % pageBytes;
         return start == page + headerBytes(page) ? page : start;
+    }
+
+    /// The record of `pg_switch_wal` takes the rest of its segment.
+    long endOfSwitch(long start) {
+        return Math.ceilDiv(endOfRecord(start, SWITCH_BYTES), segmentBytes) * segmentBytes;
     }
 
     long endOfRecord(long start, long recordBytes) {

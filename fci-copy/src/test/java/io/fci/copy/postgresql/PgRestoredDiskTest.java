@@ -43,10 +43,15 @@ class PgRestoredDiskTest {
         group.awaitPrimary("sees the released commit", primary -> primary.lastCommit() > last);
     }
 
-    @Test
-    void aStandbyStillHasTheLastCommitAfterAPowerFailure() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStandbyStillHasTheLastCommitAfterAPowerFailure(boolean switchesSegment) throws Exception {
         group.start(n1, n2);
         var last = commit();
+        if (switchesSegment) {
+            group.sql(n1, "select pg_switch_wal()");
+            group.awaitCaughtUp(n2);
+        }
         n1.crash();
         n2.crash();
 

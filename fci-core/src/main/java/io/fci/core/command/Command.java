@@ -34,7 +34,6 @@ import io.fci.core.state.State;
 import io.fci.core.state.StopReason;
 import io.fci.core.state.Teardown;
 import java.util.Comparator;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -8,8 +8,8 @@ import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.LocalState;
 import io.fci.core.state.MessageCode;
-import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership;
+import io.fci.core.state.RequirementState;
 import io.fci.core.state.State;
 import io.fci.core.status.PlannedLosses;
 import io.fci.core.status.PlannedLosses.Loss;
@@ -34,15 +34,16 @@ public final class PlannedLossRules {
         var losses = switch (proposal.command()) {
             case Command.DrainNode c when !c.shutdown() && !c.keepGroups() -> before.groups().ownedBy(c.node())
                     .flatMap(group -> PlannedLosses.ofSwitchover(before, group, c.target()).stream());
-            case Command.MoveGroup c -> ofChange(before, after, c.group());
+            case Command.MoveGroup c ->
+                Stream.concat(ofChange(before, after, c.group()), ofStart(before, after, c.group()));
             case Command.TakeOffline c -> ofChange(before, after, c.group());
             case Command.DeleteGroup c -> ofChange(before, after, c.group());
             case Command.UpdateGroup c -> ofChange(before, after, c.group());
             case Command.ActOnResource c when c.act() == Command.ActOnResource.Act.RESTART ->
                 c.group().isChild() ? ofCopyRestart(before, c.group()) : ofChange(before, after, c.group());
             case Command.ActOnResource c when c.act() == Command.ActOnResource.Act.ONLINE ->
-                ofStart(before, c.group(), Optional.empty());
-            case Command.BringOnline c -> ofStart(before, c.group(), c.node());
+                ofStart(before, after, c.group());
+            case Command.BringOnline c -> ofStart(before, after, c.group());
             default -> Stream.<Loss>empty();
         };
         var refused = losses.filter(loss -> !proposal.discard().contains(loss.kind())).limit(MAX_LISTED).toList();
@@ -84,11 +85,18 @@ public final class PlannedLossRules {
                 .stream().flatMap(group -> PlannedLosses.ofSwitchover(before, group, Optional.empty()).stream());
     }
 
-    private static Stream<Loss> ofStart(State before, GroupName name, Optional<NodeName> target) {
-        return before.group(name).filter(group -> group.desired() == Group.Desired.OFFLINE).stream()
-                .flatMap(group -> group.lastOwner().flatMap(before::node)
-                        .filter(last -> target.map(node -> !node.equals(last.name()))
-                                .orElse(!last.isUp() || last.pauseState().paused().isPresent()))
-                        .stream().flatMap(last -> PlannedLosses.ofStartElsewhere(group, last.name(), target).stream()));
+    /// An offline group starts, or is to start, on another node than that of its last primary.
+    private static Stream<Loss> ofStart(State before, State after, GroupName name) {
+        var offline = before.group(name).filter(group -> group.desired() == Group.Desired.OFFLINE
+                && group.owner().isEmpty() && group.lastOwner().isPresent());
+        if (offline.isEmpty()) {
+            return Stream.empty();
+        }
+        var was = offline.get();
+        var is = after.group(name).orElseThrow();
+        var target = is.deferredStart().map(RequirementState.DeferredStart::target).orElse(is.lastOwner());
+        return target.equals(was.lastOwner())
+                ? Stream.empty()
+                : PlannedLosses.ofStartElsewhere(was, was.lastOwner().orElseThrow(), target).stream();
     }
 }

@@ -67,8 +67,8 @@ final class RollingRestarts {
     /// Whether clients would wait for the restart of the node's copy.
     static boolean isIndispensable(State state, Group parent, NodeName node) {
         var owner = parent.owner().map(Ownership.Owned::node);
-        if (parent.replication().restartsInPlace() && parent.lastOwner().equals(Optional.of(node))) {
-            // The request has accepted that outage.
+        if (parent.replication().restartsInPlace()) {
+            // The request has accepted an outage.
             return false;
         }
         if (owner.equals(Optional.of(node)) && RollingUpdate.target(state, parent).isEmpty()) {

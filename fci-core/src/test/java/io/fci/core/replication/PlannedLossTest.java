@@ -175,11 +175,30 @@ class PlannedLossTest {
         cluster.apply(OFFLINE);
         cluster.runFor(3_000);
         assertRefused(cluster.apply(online(Optional.of(B))), "logical_slots");
+        assertRefused(cluster.apply(move(B)), "logical_slots");
 
         cluster.hosts.get(A).copy.loading = 200;
         cluster.apply(online(Optional.empty()));
         cluster.awaitComplete();
         assertThat(cluster.owner(DB)).contains(A);
+    }
+
+    @Test
+    void anOfflineGroupDoesNotStartElsewhereBecauseItsLastNodeIsDown() {
+        start(database(0), new LocalState(false, List.of("feed"), "usual"));
+        cluster.apply(OFFLINE);
+        cluster.runFor(3_000);
+        cluster.crash(A);
+        assertRefused(cluster.apply(online(Optional.empty())), "logical_slots");
+    }
+
+    @Test
+    void aRestartInPlaceAlsoRestartsAStandbyThatCommitsNeed() {
+        start(ToyCluster.database(List.of(A, B), OptionalInt.of(2), false, 0), LocalState.NONE);
+        long operation = ((Outcome.Accepted) cluster.apply(IN_PLACE)).operation().orElseThrow();
+        cluster.runUntil("the restart ends", () -> !cluster.state.operation(operation).orElseThrow().isRunning());
+        assertThat(cluster.state.operation(operation).orElseThrow().progress())
+                .isInstanceOf(Operation.Progress.Succeeded.class);
     }
 
     @ParameterizedTest
