@@ -31,6 +31,11 @@ record AppendOnlyEnd(long sequence, long bytes) {
         return Path.of(base + "." + sequence + ".incr.aof");
     }
 
+    /// As in the files that a server creates if it finds none.
+    boolean isBeginning() {
+        return sequence <= 1 && bytes == 0;
+    }
+
     boolean reaches(AppendOnlyEnd other) {
         return sequence > other.sequence || (sequence == other.sequence && bytes >= other.bytes);
     }

@@ -1,12 +1,8 @@
 package io.fci.copy.program;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,16 +13,17 @@ import java.util.stream.Stream;
 /// its settings name, and then overwrites the other. So the server is restarted with the former setting, writes the
 /// new kind of file, and only then counts as started. After a crash in between, the files lead to the same decision.
 final class RedisConversion {
-    private static final byte[] DUMP_MAGIC = "REDIS".getBytes(UTF_8);
     private static final long RETRY_MILLIS = 10_000;
 
     private final RedisClient redis;
     private final boolean toAppendOnly;
+    private final Path source;
     private OptionalLong requestedAt = OptionalLong.empty();
 
-    private RedisConversion(RedisClient redis, boolean toAppendOnly) {
+    private RedisConversion(RedisClient redis, boolean toAppendOnly, Path source) {
         this.redis = redis;
         this.toAppendOnly = toAppendOnly;
+        this.source = source;
     }
 
     /// Empty if the server, which has just started, has loaded its newest data.
@@ -44,7 +41,7 @@ final class RedisConversion {
         if (settings.appendFile().isEmpty()) {
             // Even a newer dump may lack the position, or the writes that arrived while it was saved.
             return settings.snapshots() && recorded.describes(Optional.of(end)) && (owned || !dumpIsNewer)
-                    ? Optional.of(new RedisConversion(redis, false))
+                    ? Optional.of(new RedisConversion(redis, false, log.toPath()))
                     : Optional.empty();
         }
         boolean neverWritten = end.sequence() <= 1 && log.length() == 0 && !RedisFiles.hasKeys(redis.info());
@@ -52,17 +49,20 @@ final class RedisConversion {
         // An empty file that the record describes stands for an empty database, unless it has been created again.
         boolean unknown = !recorded.describes(Optional.of(end))
                 || log.lastModified() > directory.resolve(RedisPositionFile.NAME).toFile().lastModified();
-        return ((neverWritten && unknown) || outdated) && isDump(dump)
-                ? Optional.of(new RedisConversion(redis, true))
+        // Formats change, so only the server can judge a dump. It exits if it cannot load one.
+        return ((neverWritten && unknown) || outdated) && !Files.notExists(dump)
+                ? Optional.of(new RedisConversion(redis, true, dump))
                 : Optional.empty();
     }
 
-    private static boolean isDump(Path file) throws IOException {
-        try (var in = Files.newInputStream(file)) {
-            return Arrays.equals(in.readNBytes(DUMP_MAGIC.length), DUMP_MAGIC);
-        } catch (NoSuchFileException e) {
-            return false;
-        }
+    boolean loadsDump() {
+        return toAppendOnly;
+    }
+
+    /// Why the restarted server may have exited.
+    String failure() {
+        return "appendonly has changed, so Redis has to load " + source
+                + "; if the server's log rejects that file, repair it or move it away";
     }
 
     DriverVerbs.RestartNeeded restart() {

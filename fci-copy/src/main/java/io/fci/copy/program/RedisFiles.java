@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Keeps the data that a clone replaces, and gets the clone's own data onto the disk.
 final class RedisFiles {
@@ -40,6 +41,9 @@ final class RedisFiles {
         if (!hasKeys || !"0".equals(info.get("aof_enabled"))) {
             setUnloadedDumpAside();
         }
+        if (new RedisUnloadedFiles(redis).areAtRisk()) {
+            keepLoadedFiles();
+        }
         if (hasKeys) {
             redis.slowPipeline(SAVE_TIMEOUT, withoutLink(redis, "SAVE"));
             DurableFile.sync(Files.createLink(freeNameBeside(dump), dump).getParent());
@@ -64,8 +68,10 @@ final class RedisFiles {
         return Optional.of(aside);
     }
 
+    /// Functions count as keys: they are saved, replicated and flushed with them.
     static boolean hasKeys(Map<String, String> info) {
-        return info.keySet().stream().anyMatch(name -> name.matches("db[0-9]+"));
+        return info.keySet().stream().anyMatch(name -> name.matches("db[0-9]+"))
+                || !info.getOrDefault("number_of_libraries", "0").equals("0");
     }
 
     /// Links the files that the server has loaded. A full synchronisation replaces them, and never writes into them.
@@ -74,6 +80,9 @@ final class RedisFiles {
         var loaded = redis.setting("appendonly").equals("no")
                 ? dump
                 : dump.resolveSibling(directory.isEmpty() ? redis.setting("appendfilename") : directory);
+        if (Files.notExists(loaded) || isKept(loaded)) {
+            return;
+        }
         var aside = freeNameBeside(loaded);
         if (Files.isDirectory(loaded)) {
             Files.createDirectory(aside);
@@ -83,21 +92,46 @@ final class RedisFiles {
                 }
             }
             DurableFile.sync(aside);
-        } else if (Files.exists(loaded)) {
-            Files.createLink(aside, loaded);
         } else {
-            return;
+            Files.createLink(aside, loaded);
         }
         DurableFile.sync(aside.getParent());
         System.err.println("fci-copy: the position of this data is unknown, so it is kept as " + aside);
     }
 
-    private static Path freeNameBeside(Path file) {
-        var aside = Path.of(file + ".before-fci");
-        for (int number = 2; Files.exists(aside); number++) {
-            aside = Path.of(file + ".before-fci." + number);
+    /// A copy that restarts before its synchronisation has ended finds the same files again.
+    private static boolean isKept(Path loaded) throws IOException {
+        for (var aside : namesBeside(loaded).takeWhile(Files::exists).toList()) {
+            if (hasSameContent(loaded, aside)) {
+                return true;
+            }
         }
-        return aside;
+        return false;
+    }
+
+    private static boolean hasSameContent(Path loaded, Path aside) throws IOException {
+        if (!Files.isDirectory(loaded)) {
+            return Files.exists(aside) && Files.isSameFile(loaded, aside);
+        }
+        try (var files = Files.newDirectoryStream(loaded, Files::isRegularFile)) {
+            for (var file : files) {
+                var kept = aside.resolve(file.getFileName());
+                // Redis 8 replaces its manifest at each start and stop, to record an offset.
+                if (!(file.toString().endsWith(".manifest") ? Files.exists(kept) : hasSameContent(file, kept))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private static Path freeNameBeside(Path file) {
+        return namesBeside(file).filter(aside -> !Files.exists(aside)).findFirst().orElseThrow();
+    }
+
+    private static Stream<Path> namesBeside(Path file) {
+        return Stream.iterate(1, number -> number + 1)
+                .map(number -> Path.of(file + ".before-fci" + (number == 1 ? "" : "." + number)));
     }
 
     /// Redis never removes the partial dumps that a crash leaves, and each may be as large as the database.

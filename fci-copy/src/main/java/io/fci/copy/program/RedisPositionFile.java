@@ -89,10 +89,19 @@ record RedisPositionFile(String group, List<History> histories, CopyPosition sto
                 .filter(each -> each.fork() <= offset).findFirst().map(History::term).orElse(0L), offset);
     }
 
+    /// The random ID with which a server starts from an append-only file. Its offset is no position: Redis 8 estimates
+    /// it from the size of the file, and the other servers begin at 0.
+    static Optional<String> inventedId(Map<String, String> firstInfo) {
+        return Optional.ofNullable(firstInfo.get("master_replid")).filter(_ -> "1".equals(firstInfo.get("aof_enabled")));
+    }
+
     /// Of the data that a server with this `INFO` has loaded.
-    CopyPosition loaded(Map<String, String> info) {
+    ///
+    /// @param inventedId see [#inventedId]
+    CopyPosition loaded(Map<String, String> info, Optional<String> inventedId) {
         var id = info.getOrDefault("master_replid", "");
-        if (RedisPositions.hasHistory(info) || history(id).isPresent()) {
+        boolean hasOffset = RedisPositions.offset(info) > 0 && !inventedId.equals(Optional.of(id));
+        if (RedisPositions.isPrimary(info) || hasOffset || history(id).isPresent()) {
             return positionAt(id, RedisPositions.offset(info));
         }
         return hadKeys && !RedisFiles.hasKeys(info) ? CopyPosition.UNKNOWN : stored;

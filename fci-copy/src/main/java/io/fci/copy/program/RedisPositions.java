@@ -18,6 +18,7 @@ final class RedisPositions {
     /// Whether the server has loaded an append-only file that lacks its last data.
     final boolean loadedOtherData;
     private final Path path;
+    private final Optional<String> inventedId;
     private RedisPositionFile file;
     private RedisPositionFile written;
     private Optional<BackgroundJob<RedisPositionFile>> writing = Optional.empty();
@@ -40,8 +41,11 @@ final class RedisPositions {
     private record Sample(CopyPosition position, boolean hasKeys, Optional<AppendOnlyEnd> end, long millis) {}
 
     /// @param trusted whether the file is about the data that the server has loaded
-    RedisPositions(Path directory, String group, boolean trusted, RedisSettings settings) throws IOException {
+    /// @param firstInfo of the server, before it has followed a primary or been promoted
+    RedisPositions(Path directory, String group, boolean trusted, RedisSettings settings,
+            Map<String, String> firstInfo) throws IOException {
         this.settings = settings;
+        inventedId = RedisPositionFile.inventedId(firstInfo);
         path = directory.resolve(RedisPositionFile.NAME);
         written = RedisPositionFile.parse(trusted ? DurableFile.read(path) : "", group);
         var end = appendedEnd();
@@ -61,8 +65,9 @@ final class RedisPositions {
         return "master".equals(info.get("role"));
     }
 
-    static boolean hasHistory(Map<String, String> info) {
-        return isPrimary(info) || offset(info) > 0;
+    /// Of the server's data, according to the record of a former group.
+    synchronized CopyPosition locateIn(RedisPositionFile record, Map<String, String> info) {
+        return record.checkedAgainst(appendedEnd()).loaded(info, inventedId);
     }
 
     /// Call before the server is promoted, or is told to follow.
@@ -78,7 +83,7 @@ final class RedisPositions {
     /// The server has written the data that it has loaded into the other kind of file, and has taken no write since.
     synchronized void converted(Map<String, String> info, RedisSettings next) {
         settings = next;
-        file = file.storing(file.loaded(info), RedisFiles.hasKeys(info), appendedEnd());
+        file = file.storing(file.loaded(info, inventedId), RedisFiles.hasKeys(info), appendedEnd());
     }
 
     /// @param owned the data is this group's. Until then the file stays as a former group has left it
@@ -107,7 +112,7 @@ final class RedisPositions {
     }
 
     private CopyPosition locate(Map<String, String> info) {
-        var found = flushed ? CopyPosition.UNKNOWN : file.loaded(info);
+        var found = flushed ? CopyPosition.UNKNOWN : file.loaded(info, inventedId);
         // Without persistence, a dump that a synchronisation has left is no measure of the data.
         return found.term() == 0 && !settings.isPersistent() && !isPrimary(info) ? CopyPosition.UNKNOWN : found;
     }

@@ -4,6 +4,7 @@ import io.fci.copy.driver.CopyObservation;
 import io.fci.copy.driver.DurableFile;
 import io.fci.core.command.Command.Report;
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.state.CopyPosition;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.FormerData;
 import io.fci.core.state.Names;
@@ -41,6 +42,7 @@ final class RedisVerbs implements DriverVerbs {
     private volatile Optional<Path> temporaryDump = Optional.empty();
     private volatile boolean hasData;
     private volatile boolean hasFollowed;
+    private volatile boolean hasPrimary;
     private Optional<RedisSettings> settings = Optional.empty();
     private long settingsAt;
     private final RedisBusyCheck busyCheck = new RedisBusyCheck(this::millis);
@@ -70,10 +72,16 @@ final class RedisVerbs implements DriverVerbs {
     @Override
     public void open(CopyGoal goal) {
         group = CopyObservation.ownerOf(goal);
+        hasPrimary = goal.task() instanceof CopyGoal.Follow;
     }
 
     private String owner() {
         return group + " " + node + " ";
+    }
+
+    /// This line replaces the ID, and tells a repeat that the data is only the remains of a rebuild.
+    private String unfinishedLine() {
+        return "rebuilding " + owner().strip();
     }
 
     private long millis() {
@@ -97,11 +105,11 @@ final class RedisVerbs implements DriverVerbs {
         var place = directory.orElseThrow();
         temporaryDump = Optional.of(place.resolve("temp-" + info.get("process_id") + ".rdb"));
         if (positions.isEmpty()) {
-            if (conversion.isEmpty() && !line.startsWith("rebuilding ")) {
+            if (conversion.isEmpty() && !line.equals(unfinishedLine())) {
                 requireNewestData(info, current, place, line.split(" ", 2)[0]);
             }
             var loaded = new RedisPositions(place, group, hasData && (current.isPersistent() || conversion.isPresent()),
-                    current);
+                    current, info);
             unloadedDump = loaded.loadedOtherData ? new RedisFiles(redis).setUnloadedDumpAside() : Optional.empty();
             positions = Optional.of(loaded);
             busyCheck.watch(info.getOrDefault("process_id", "0"));
@@ -115,7 +123,7 @@ final class RedisVerbs implements DriverVerbs {
         }
         var position = positions.get().observe(info, current, !dataId.isEmpty(), millis());
         var former = dataId.isEmpty() && current.isPersistent()
-                ? former(line, place, info, current)
+                ? former(line, place, info)
                 : Optional.<FormerData>empty();
         return new Report(RedisPositions.isPrimary(info), dataId, OptionalLong.of(position.term()), position.offset(),
                 "up".equals(info.get("master_link_status")), followers(info),
@@ -125,9 +133,12 @@ final class RedisVerbs implements DriverVerbs {
     /// @param writer the group that has last used the data
     private void requireNewestData(Map<String, String> info, RedisSettings current, Path place, String writer)
             throws IOException {
-        var needed = RedisConversion.needed(redis, current,
-                RedisPositionFile.parse(DurableFile.read(place.resolve(RedisPositionFile.NAME)), writer), hasData);
-        if (needed.isPresent()) {
+        var recorded = RedisPositionFile.parse(DurableFile.read(place.resolve(RedisPositionFile.NAME)), writer);
+        var needed = RedisConversion.needed(redis, current, recorded, hasData);
+        if (hasPrimary && !hasData && needed.filter(RedisConversion::loadsDump).isPresent()) {
+            // A clone is about to replace this data, so the server need not be able to load it.
+            new RedisFiles(redis).setUnloadedDumpAside();
+        } else if (needed.isPresent()) {
             if (RedisFiles.hasKeys(info)) {
                 // It may be a backup that somebody has put there.
                 new RedisFiles(redis).keepLoadedFiles();
@@ -135,6 +146,11 @@ final class RedisVerbs implements DriverVerbs {
             conversion = needed;
             settings = Optional.empty();
             throw needed.get().restart();
+        } else if (!hasPrimary && current.isPersistent() && !RedisFiles.hasKeys(info)
+                && recorded.checkedAgainst(AppendOnlyEnd.of(place, current))
+                        .loaded(info, RedisPositionFile.inventedId(info)).term() == 0) {
+            // Without a primary, the group could begin again with this empty copy.
+            new RedisUnloadedFiles(redis).requireNone(recorded.hadKeys());
         }
     }
 
@@ -154,15 +170,18 @@ final class RedisVerbs implements DriverVerbs {
     }
 
     /// @param line of the ID file, which is not this copy's
-    private static Optional<FormerData> former(String line, Path place, Map<String, String> info,
-            RedisSettings settings) throws IOException {
+    private Optional<FormerData> former(String line, Path place, Map<String, String> info) throws IOException {
         var words = line.split(" ", -1);
-        if (words.length != 3 || words[0].equals("rebuilding") || !RedisFiles.hasKeys(info)) {
+        if (Files.notExists(place.resolve(ID_FILE)) || words[0].equals("rebuilding") || !RedisFiles.hasKeys(info)) {
             return Optional.empty();
         }
-        var file = RedisPositionFile.parse(DurableFile.read(place.resolve(RedisPositionFile.NAME)), words[0])
-                .checkedAgainst(AppendOnlyEnd.of(place, settings));
-        return Optional.of(new FormerData(Names.abbreviate(words[0]), file.loaded(info), List.of()));
+        if (words.length != 3) {
+            // The file is damaged, so no source provably contains this data.
+            return Optional.of(new FormerData("", CopyPosition.UNKNOWN, List.of()));
+        }
+        var file = RedisPositionFile.parse(DurableFile.read(place.resolve(RedisPositionFile.NAME)), words[0]);
+        return Optional.of(
+                new FormerData(Names.abbreviate(words[0]), positions.orElseThrow().locateIn(file, info), List.of()));
     }
 
     private Path idFile() throws IOException {
@@ -197,7 +216,7 @@ final class RedisVerbs implements DriverVerbs {
         var report = status();
         var info = redis.info();
         if (!hasFollowed && !report.dataId().isEmpty() && report.term().equals(OptionalLong.of(0))
-                && RedisFiles.hasKeys(info)
+                && (RedisFiles.hasKeys(info) || new RedisUnloadedFiles(redis).areAtRisk())
                 && !report.facts().persistence().equals(Optional.of(FinalPosition.Persistence.NONE))) {
             files.keepLoadedFiles();
         }
@@ -221,8 +240,7 @@ final class RedisVerbs implements DriverVerbs {
         clone = Optional.of(progress);
         var files = new RedisFiles(redis);
         var idFile = idFile();
-        // This line replaces the ID, and tells a repeat that the data is only the remains of a rebuild.
-        var unfinished = "rebuilding " + owner().strip() + "\n";
+        var unfinished = unfinishedLine() + "\n";
         if (status().dataId().isEmpty() && !DurableFile.read(idFile).equals(unfinished)) {
             files.setDataAside();
         }
@@ -278,7 +296,8 @@ final class RedisVerbs implements DriverVerbs {
     @Override
     public Optional<String> startFailed(List<String> command) throws InterruptedException {
         try {
-            return RedisTailRepair.run(command, socket, owner()).flatMap(OutsideRedis::describe);
+            var place = RedisTailRepair.run(command, socket, owner());
+            return conversion.map(RedisConversion::failure).or(() -> place.flatMap(OutsideRedis::describe));
         } catch (IOException e) {
             System.err.println("fci-copy: cannot check the append-only file: " + e.getMessage());
             return Optional.empty();

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -27,6 +28,8 @@ public final class VerbDriver implements CopyDriver {
     private static final long RETRY_MILLIS = 1_000;
     /// A new primary may refuse writes until its first standby has connected.
     private static final long FAULT_MILLIS = 3_000;
+    /// A driver that fails to read its ID once must not get the data erased.
+    private static final long LOST_ID_MILLIS = 3_000;
     /// A save is watched in ticks, so that a suspension of the whole copy is no stall.
     private static final long SAVE_TICK_MILLIS = 500;
     private static final int STALLED_SAVE_TICKS = 60;
@@ -54,6 +57,7 @@ public final class VerbDriver implements CopyDriver {
     private volatile boolean handsOver;
     private boolean demoting;
     private long faultlessAt;
+    private OptionalLong idLostAt = OptionalLong.empty();
     private long retryAt;
     private String problem = "";
 
@@ -119,7 +123,7 @@ public final class VerbDriver implements CopyDriver {
             seen.remarks = report.facts().remarks();
             seen.former = report.facts().former();
             noteFaults(report.facts().faults(), now);
-            return Optional.of(report);
+            return awaitsLostId(report, now) ? Optional.empty() : Optional.of(report);
         } catch (DriverVerbs.RestartNeeded e) {
             System.err.println("fci-copy: " + e.getMessage());
             ServerProcess.kill(server.handle());
@@ -140,6 +144,15 @@ public final class VerbDriver implements CopyDriver {
             seen.note = "it does not answer yet: " + e.getMessage();
             return Optional.empty();
         }
+    }
+
+    private boolean awaitsLostId(DriverVerbs.Report report, long now) {
+        boolean lost = report.dataId().isEmpty() && !seen.dataId.isEmpty() && !promoted && !isRebuilding();
+        idLostAt = lost ? OptionalLong.of(idLostAt.orElse(now)) : OptionalLong.empty();
+        if (lost) {
+            seen.note = "its data ID is missing";
+        }
+        return lost && now - idLostAt.orElseThrow() < LOST_ID_MILLIS;
     }
 
     private void noteFaults(Set<CopyFacts.Fault> faults, long now) {

@@ -169,6 +169,20 @@ class DriverProgramTest {
     }
 
     @Test
+    void aStandbyIsRebuiltOnlyIfItsIdStaysMissing() throws Exception {
+        copy.order(PRIMARY);
+        var id = copy.await("follows", status -> status.position().term() == PRIMARY.term()).dataId();
+        // The driver fails to read its ID exactly once.
+        put("once", "role standby\nid");
+        Await.until("the driver has printed that", () -> Files.notExists(copy.disk.resolve("once")));
+        assertThat(copy.settle().dataId()).isEqualTo(id);
+        assertThat(takeCalls()).containsExactly("follow " + PRIMARY.host());
+        put("id.status", "id");
+        copy.awaitIdOtherThan(id);
+        assertThat(calls()).startsWith("rebuild " + PRIMARY.host());
+    }
+
+    @Test
     void aRebuildHidesTheIdAndEndsWithTheEpochOfItsSource() throws Exception {
         put("follow.exit", "10");
         orderAndHold(PRIMARY, "rebuild");

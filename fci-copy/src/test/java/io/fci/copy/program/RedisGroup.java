@@ -19,6 +19,9 @@ import java.util.List;
 
 /// Copies of a Redis database. A test's data is the names of its keys.
 final class RedisGroup extends CopyGroup {
+    /// The program of Redis or Valkey.
+    static final String SERVER = System.getenv().getOrDefault("FCI_TEST_REDIS", "redis-server");
+
     enum Persistence {
         SNAPSHOTS("appendonly no"), APPEND_ONLY("appendonly yes"), DISKLESS_LOAD("repl-diskless-load swapdb"), NONE(
                 "save \"\"");
@@ -48,7 +51,7 @@ final class RedisGroup extends CopyGroup {
 
     @Override
     protected List<String> arguments(TestCopy copy) {
-        return words("program", 1, "redis", "redis-server", config(copy));
+        return words("program", 1, "redis", SERVER, config(copy));
     }
 
     private static Path config(TestCopy copy) {
@@ -112,6 +115,13 @@ final class RedisGroup extends CopyGroup {
             }
         }
         return dumps;
+    }
+
+    List<String> namesSetAside(TestCopy copy) throws IOException {
+        try (var files = Files.list(copy.disk)) {
+            return files.map(file -> file.getFileName().toString()).filter(name -> name.contains(".before-fci"))
+                    .toList();
+        }
     }
 
     String info(TestCopy copy, String field) throws IOException, InterruptedException {

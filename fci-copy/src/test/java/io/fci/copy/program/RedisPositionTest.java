@@ -184,10 +184,62 @@ class RedisPositionTest {
     void anAppendOnlyFileKeepsItsPositionThroughACrash() throws Exception {
         start(RedisGroup.Persistence.APPEND_ONLY);
         var before = offer(n2);
-        Await.until("the position is recorded", () -> DurableFile.read(n2.disk.resolve(RedisPositionFile.NAME))
-                .contains("stored " + before.term() + " " + before.offset()));
+        awaitRecord(n2, before);
         n2.crash();
         assertThat(offer(n2.start())).isEqualTo(before);
+    }
+
+    /// Redis 8 estimates its offset after a crash from the size of its file, which has no published messages.
+    @Test
+    void aCrashedCompleteCopyOutranksAStaleOneThatHasStopped() throws Exception {
+        var n3 = group.addCopy();
+        group.use(RedisGroup.Persistence.APPEND_ONLY, n3);
+        start(RedisGroup.Persistence.APPEND_ONLY);
+        group.attach(n3.start());
+        group.call(n1, "PUBLISH", "news", "x".repeat(10_000));
+        group.put(n1, "third");
+        group.awaitCaughtUp(n3);
+        var stale = offer(n3);
+        n3.stop();
+        group.put(n1, "fourth");
+        group.awaitCaughtUp(n2);
+        var complete = offer(n2);
+        awaitRecord(n2, complete);
+        n2.crash();
+        assertThat(offer(n3.start())).isEqualTo(stale);
+        assertThat(offer(n2.start())).isEqualTo(complete).isGreaterThan(stale);
+    }
+
+    @Test
+    void restartsWithAnAppendOnlyFileKeepTheTermAndSetNothingAside() throws Exception {
+        group.set(n1, "repl-diskless-sync yes", "repl-diskless-sync-delay 0");
+        start(RedisGroup.Persistence.APPEND_ONLY);
+        for (int restarts = 0; restarts < 2; restarts++) {
+            n2.stop();
+            assertThat(offer(n2.start()).term()).isEqualTo(group.term());
+            group.put(n1, "after " + restarts);
+            n2.order(group.follow());
+            Await.until("it has the new key", () -> group.keys(n2).equals(group.keys(n1)));
+            awaitRecord(n2, offer(n2));
+        }
+        assertThat(group.namesSetAside(n2)).isEmpty();
+    }
+
+    @Test
+    void aRestartedCopyThatIsPromotedHasTheNewTermAfterItsNextRestart() throws Exception {
+        start(RedisGroup.Persistence.APPEND_ONLY);
+        n1.stop();
+        group.promote(n1.start());
+        group.put(n1, "third");
+        var before = offer(n1);
+        assertThat(before.term()).isEqualTo(group.term());
+        n1.stop();
+        assertRestartsWith(before, "1", "first", "second", "third");
+    }
+
+    private static void awaitRecord(TestCopy copy, CopyPosition position) throws Exception {
+        Await.until("the position is recorded", () -> DurableFile.read(copy.disk.resolve(RedisPositionFile.NAME))
+                .contains("stored " + position.term() + " " + position.offset() + " "));
     }
 
     @ParameterizedTest
@@ -228,9 +280,8 @@ class RedisPositionTest {
 
     @Test
     void aFailedStartNamesAServerThatWasStartedByHand() throws Exception {
-        Installation.run(Installation.asUser(), "redis-server", n1.directory.resolve("redis.conf"), "--bind",
-                n1.address,
-                "--daemonize", "yes", "--pidfile", n1.directory.resolve("pid"));
+        Installation.run(Installation.asUser(), RedisGroup.SERVER, n1.directory.resolve("redis.conf"), "--bind",
+                n1.address, "--daemonize", "yes", "--pidfile", n1.directory.resolve("pid"));
         group.awaitAnswer(n1);
         n1.start().order(new CopyGoal.Seal());
         assertThat(n1.awaitExit()).contains("Redis also runs outside FCI");

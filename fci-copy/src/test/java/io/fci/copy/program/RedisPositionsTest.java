@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The position for answers of `INFO` that a real server gives only for a moment, or only in other versions.
 class RedisPositionsTest {
@@ -31,7 +32,7 @@ class RedisPositionsTest {
 
     @BeforeEach
     void follow() throws IOException {
-        positions = new RedisPositions(directory, "group", true, APPEND_ONLY);
+        positions = new RedisPositions(directory, "group", true, APPEND_ONLY, Map.of());
         positions.expect("a", 7, 100);
         assertThat(observe()).isEqualTo(STREAMED);
     }
@@ -61,6 +62,18 @@ class RedisPositionsTest {
         assertThat(observe()).isEqualTo(STREAMED);
         info.putAll(Map.of("master_repl_offset", "600", "slave_repl_offset", "600"));
         assertThat(observe()).isEqualTo(new CopyPosition(8, 600));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "120", "9000"})
+    void theOffsetThatAServerDerivesFromItsAppendOnlyFileIsIgnored(String offset) throws Exception {
+        positions.store();
+        info.putAll(Map.of("master_replid", "random", "master_repl_offset", offset, "slave_repl_offset", "1",
+                "master_link_status", "down"));
+        positions = new RedisPositions(directory, "group", true, APPEND_ONLY, info);
+        assertThat(observe()).isEqualTo(STREAMED);
+        info.putAll(Map.of("master_replid", "unknown", "master_repl_offset", "700", "slave_repl_offset", "700"));
+        assertThat(observe().term()).isZero();
     }
 
     @ParameterizedTest

@@ -10,6 +10,8 @@ put() {
   mv "$1.new" "$1.status"
 }
 
+# The file "once" replaces the next status.
+[ "$1" != status ] || [ ! -e once ] || { mv once printed && exec cat printed; }
 [ "$1" != status ] || exec cat ./*.status
 echo "${FCI_TERM:-} $FCI_SECRET" > "$1.environment"
 echo $$ > "$1.pid"

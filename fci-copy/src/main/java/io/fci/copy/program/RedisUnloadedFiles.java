@@ -1,0 +1,78 @@
+package io.fci.copy.program;
+
+import io.fci.copy.driver.DurableFile;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Finds files that may hold data which a server has not loaded. Redis starts empty without complaint if its settings
+/// or its manifest do not name them. [RedisConversion] deals with an unloaded dump.
+final class RedisUnloadedFiles {
+    private static final Pattern WITHOUT_CURRENT_DATA = Pattern
+            .compile("fci\\..*|temp-.*|.*\\.before-fci.*|lost\\+found|.*\\.(conf|acl|log|pid)");
+    private static final String MANIFEST = ".manifest";
+
+    private final Path directory;
+    private final Path dump;
+    private final Path base;
+    private final boolean appends;
+
+    RedisUnloadedFiles(RedisClient redis) throws IOException {
+        directory = Path.of(redis.setting("dir"));
+        dump = directory.resolve(redis.setting("dbfilename"));
+        base = directory.resolve(RedisSettings.appendFile(redis));
+        appends = redis.setting("appendonly").equals("yes");
+    }
+
+    /// Call for a server that has started without data and without a position.
+    ///
+    /// @param hadKeys according to FCI's record. Otherwise a file of another name may belong to another server
+    /// @throws IOException unless the copy may count as empty
+    void requireNone(boolean hadKeys) throws IOException {
+        var part = appendOnlyPart();
+        if (part.isPresent()) {
+            throw new IOException("Redis has started empty, and has not loaded " + part.get() + "; "
+                    + (appends ? "restore its manifest" : "set appendonly yes") + ", or move those files away");
+        }
+        boolean foundNothing = appends ? AppendOnlyEnd.of(base).isBeginning() : Files.notExists(dump);
+        var other = hadKeys && foundNothing ? first(directory, this::isUnknown) : Optional.<Path>empty();
+        if (other.isPresent()) {
+            throw new IOException("Redis has started without its data, and has not loaded " + other.get()
+                    + "; restore the former file names, or delete " + RedisPositionFile.NAME + " to start empty");
+        }
+    }
+
+    /// Whether the server's next rewrites could overwrite append-only files that it has not loaded.
+    boolean areAtRisk() throws IOException {
+        return appends && appendOnlyPart().isPresent();
+    }
+
+    private Optional<Path> appendOnlyPart() throws IOException {
+        var prefix = base.getFileName().toString();
+        var manifest = DurableFile.read(Path.of(base + MANIFEST));
+        return first(base.getParent(), file -> {
+            var name = file.getFileName().toString();
+            // The manifest may quote the prefix.
+            return name.startsWith(prefix) && (name.endsWith(".aof") || name.endsWith(".rdb"))
+                    && !(appends && manifest.contains(name.substring(prefix.length())))
+                    && file.toFile().length() > 0;
+        });
+    }
+
+    private boolean isUnknown(Path file) {
+        return !base.startsWith(file) && !WITHOUT_CURRENT_DATA.matcher(file.getFileName().toString()).matches();
+    }
+
+    private static Optional<Path> first(Path parent, DirectoryStream.Filter<Path> filter) throws IOException {
+        try (var files = Files.newDirectoryStream(parent, filter)) {
+            var found = files.iterator();
+            return found.hasNext() ? Optional.of(found.next()) : Optional.empty();
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+}
