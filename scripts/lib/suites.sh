@@ -1,6 +1,9 @@
 # shellcheck shell=bash disable=SC2034
 # Sourced after packages.sh, in the repository's root. Prerequisites of the end-to-end suites, and their short form.
 
+# shellcheck source=scripts/lib/servers.sh
+. "${BASH_SOURCE[0]%/*}/servers.sh"
+
 # Every later version must stay compatible with these commits.
 releases=(6eb0f17 18084d3 8e47cbb4 6bcf2058 c1c76e6f)
 
@@ -82,7 +85,7 @@ need_newer_postgres() {
     echo "${0##*/}: two tests need PostgreSQL 17; set FCI_TEST_PG17 to its prefix, or install micromamba" >&2
     return 0
   fi
-  micromamba create -q -y -p "$prefix" -c conda-forge postgresql=17 && chmod -R a+rX "$prefix"
+  install_server postgresql=17 "$prefix"
 }
 
 # Fills the cache of test machines. Only the full suites use the newer versions of systemd.
