@@ -28,11 +28,12 @@ source_tree() (
 )
 
 # open_record [MAVEN OPTIONS]: sets the directory record.
-# Options and another PostgreSQL can change what a class tests, so they are part of its name.
+# Options and another database server can change what a class tests, so they are part of its name.
 open_record() {
   tree=$(source_tree) || { echo "test: --all needs a git checkout" >&2 && return 1; }
   record=$PWD/target/results/${tree:0:12}
-  set -- "$@" ${FCI_TEST_PG_BIN:+"$FCI_TEST_PG_BIN"} ${FCI_TEST_PG17:+"$FCI_TEST_PG17"}
+  set -- "$@" ${FCI_TEST_PG_BIN:+"$FCI_TEST_PG_BIN"} ${FCI_TEST_PG17:+"$FCI_TEST_PG17"} \
+    ${FCI_TEST_REDIS:+"$FCI_TEST_REDIS"}
   [ $# = 0 ] || record+=-$(printf '%s\n' "$@" | sha256sum | cut -c 1-8)
   mkdir -p "$record" && touch "$record/results" || return
   earlier_lines=$(wc -l < "$record/results")

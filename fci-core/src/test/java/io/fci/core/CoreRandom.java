@@ -638,7 +638,7 @@ public final class CoreRandom {
                         new Replicated.Tls(text(), flag()))
                 : new Replicated.Driven(process(), some(this::text));
         return new Replicated(engine, new Replicated.Policy(nodeName(),
-                flag() ? OptionalInt.of(number()) : OptionalInt.empty(), natural(), flag()));
+                flag() ? OptionalInt.of(number()) : OptionalInt.empty(), natural(), flag(), flag()));
     }
 
     private Replication replication() {

@@ -6,12 +6,16 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fci.acceptance.Lab;
 import io.fci.acceptance.Plan;
+import io.fci.acceptance.Shell;
 import io.fci.acceptance.Stall;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -19,7 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Random failures and planned actions under a writing client, with each kind of persistence. `-Dfci.faults` sets their
-/// number. Each wait has its own limit, so that of a whole test allows for any number of faults.
+/// number, and `FCI_TEST_REDIS` the server. Each wait has its own limit, so that of a whole test allows for any number
+/// of faults.
 @Tag("agents")
 @Timeout(value = 6, unit = TimeUnit.HOURS)
 class RandomRedisFaultsIT {
@@ -27,6 +32,7 @@ class RandomRedisFaultsIT {
     private static final long SEED = Long.getLong("fci.seed", new Random().nextLong());
 
     private final Random random = new Random(SEED);
+    private final Set<String> withSnapshot = new HashSet<>();
     private Lab lab;
     private DataVolumes volumes;
     private RedisGroup group;
@@ -39,16 +45,18 @@ class RandomRedisFaultsIT {
         MOVE, DRAIN, SHUTDOWN, UPDATE, RESTART, OFFLINE_BESIDE_A_STALE_COPY
     }
 
-    /// These lose no write that a surviving copy has. The last two need persistence.
+    /// These lose no write that a surviving copy has. The last two need persistence. A snapshot is of an earlier
+    /// power cut or shutdown of that node; without one, the node keeps its disk.
     private enum Failure {
-        POWER_CUT, WIPED_DISK, KILLED_SERVER, PARTITION, PAUSE, FULL_DISK, POWER_CUT_OF_ALL
+        POWER_CUT, WIPED_DISK, RESTORED_SNAPSHOT, KILLED_SERVER, PARTITION, PAUSE, FULL_DISK, POWER_CUT_OF_ALL
     }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', value = {"snapshots | --save, \"3600 1\"", "append-only | --appendonly, \"yes\"",
             "none | --save, \"\""})
     void noKeyIsLostThatARunningStandbyOrADiskHas(String name, String arguments) throws IOException {
-        System.out.println("replay: ./scripts/dev acceptance agents -Dit.test=RandomRedisFaultsIT -Dfci.seed=" + SEED
+        System.out.println("replay: FCI_TEST_REDIS=" + RedisGroup.SERVER
+                + " ./scripts/dev acceptance agents -Dit.test=RandomRedisFaultsIT -Dfci.seed=" + SEED
                 + " -Dfci.faults=" + FAULTS + " -Dfci.persistence=" + name);
         assumeTrue(System.getProperty("fci.persistence", name).equals(name));
         persistence = arguments;
@@ -104,6 +112,7 @@ class RandomRedisFaultsIT {
             }
             case SHUTDOWN -> {
                 lab.shutDown(node);
+                takeSnapshot(node);
                 lab.start(node);
             }
             case UPDATE -> apply();
@@ -121,15 +130,19 @@ class RandomRedisFaultsIT {
     private void inject(Failure failure, String node) {
         var time = Duration.ofMillis(200 + random.nextInt(6_000));
         switch (failure) {
-            case POWER_CUT, WIPED_DISK -> {
+            case POWER_CUT, WIPED_DISK, RESTORED_SNAPSHOT -> {
                 volumes.cutPower(List.of(node));
                 if (failure == Failure.WIPED_DISK) {
                     volumes.wipe(node, group.data().resolve(node));
+                } else if (failure == Failure.RESTORED_SNAPSHOT && withSnapshot.contains(node)) {
+                    copyDisk(node, "snapshot", "disk");
+                } else {
+                    takeSnapshot(node);
                 }
                 lab.start(node);
             }
             case KILLED_SERVER -> {
-                lab.onNode(node, "pkill", "-KILL", "-x", "redis-server").orFail();
+                group.killServer(node);
                 eventually("it has restarted", GroupCopies.LIMIT, () -> redis(node, "ping"), "PONG"::equals);
             }
             case PARTITION -> Stall.network(lab.plan, List.of(node), time).run();
@@ -147,6 +160,20 @@ class RandomRedisFaultsIT {
                 volumes.start(lab.plan.nodes());
             }
         }
+    }
+
+    /// Copies an image of a node that is off, once its file system is unmounted.
+    private static void copyDisk(String node, String from, String to) {
+        Shell.run(Map.of(), GroupCopies.LIMIT, List.of("sh", "-ec", """
+                cd "$0"
+                while [ -n "$(losetup --associated disk)" ]; do sleep 0.1; done
+                cp --sparse=always "$1" "$2"
+                """, Lab.directory().resolve("postgres").resolve(node).toString(), from, to)).orFail();
+    }
+
+    private void takeSnapshot(String node) {
+        copyDisk(node, "disk", "snapshot");
+        withSnapshot.add(node);
     }
 
     /// Only this copy is then certain to have the promised writes on its disk.

@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 /// @param data each host keeps its files in a directory below this, which has the host's name
 record RedisGroup(Lab lab, String name, String address, Path data) {
     static final String PASSWORD = "words";
+    /// The program of Redis or Valkey.
+    static final String SERVER = System.getenv().getOrDefault("FCI_TEST_REDIS", "/usr/bin/redis-server");
 
     /// Creates or updates the group.
     ///
@@ -25,12 +27,17 @@ record RedisGroup(Lab lab, String name, String address, Path data) {
                       replicated:
                         driver: [redis]
                         process:
-                          command: [/bin/sh, -c, 'exec /usr/bin/redis-server --dir "$0/$FCI_NODE" "$@"', %s, %s,
+                          command: [/bin/sh, -c, 'exec %s --dir "$0/$FCI_NODE" "$@"', %s, %s,
                                     --requirepass, %s]
                           environment: {REDISCLI_AUTH: %<s}
                     - {id: ip, depends_on: [{any_of: [redis]}], ip_address: {address: %s/24}}
-                """.formatted(name, data, arguments, PASSWORD, address));
+                """.formatted(name, SERVER, data, arguments, PASSWORD, address));
         lab.fci("apply", "-f", file.toString(), "--allow-disruption").orFail();
+    }
+
+    void killServer(String node) {
+        var pid = call(lab, lab.plan.address(node), "info", "server").replaceAll("(?s).*process_id:([0-9]+).*", "$1");
+        lab.onNode(node, "kill", "-KILL", pid).orFail();
     }
 
     /// Empty if the server does not answer.

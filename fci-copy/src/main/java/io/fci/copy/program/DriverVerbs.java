@@ -19,7 +19,8 @@ interface DriverVerbs {
     record Report(boolean primary, String dataId, OptionalLong term, long offset, boolean connected,
             Map<String, Long> followers, CopyFacts facts) {}
 
-    /// [#status] throws this before its first report, if the server has to be killed and started differently.
+    /// [#status] throws this before its first report or an adoption, if the server has to be killed and started
+    /// differently.
     final class RestartNeeded extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -33,6 +34,11 @@ interface DriverVerbs {
 
     /// Whether the server overwrites its files when it exits in order, even if it has not loaded them.
     default boolean savesAtExit() {
+        return false;
+    }
+
+    /// Whether the server is empty because it has not loaded its files, which an exit in order would overwrite.
+    default boolean ignoresItsFiles() {
         return false;
     }
 
@@ -51,6 +57,11 @@ interface DriverVerbs {
     ///
     /// @throws ServerRefusal if the server is alive, but does not let the driver in
     Report status() throws IOException, InterruptedException;
+
+    /// The server's product and major version as of the last [#status], if FCI has never been tested with it.
+    default Optional<String> untestedVersion() {
+        return Optional.empty();
+    }
 
     void adopt() throws IOException, InterruptedException;
 

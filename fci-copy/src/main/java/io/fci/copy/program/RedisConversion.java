@@ -55,10 +55,6 @@ final class RedisConversion {
                 : Optional.empty();
     }
 
-    boolean loadsDump() {
-        return toAppendOnly;
-    }
-
     /// Why the restarted server may have exited.
     String failure() {
         return "appendonly has changed, so Redis has to load " + source

@@ -92,7 +92,8 @@ record RedisPositionFile(String group, List<History> histories, CopyPosition sto
     /// The random ID with which a server starts from an append-only file. Its offset is no position: Redis 8 estimates
     /// it from the size of the file, and the other servers begin at 0.
     static Optional<String> inventedId(Map<String, String> firstInfo) {
-        return Optional.ofNullable(firstInfo.get("master_replid")).filter(_ -> "1".equals(firstInfo.get("aof_enabled")));
+        return Optional.ofNullable(firstInfo.get("master_replid"))
+                .filter(_ -> "1".equals(firstInfo.get("aof_enabled")));
     }
 
     /// Of the data that a server with this `INFO` has loaded.

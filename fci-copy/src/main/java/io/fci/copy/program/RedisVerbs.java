@@ -43,11 +43,15 @@ final class RedisVerbs implements DriverVerbs {
     private volatile boolean hasData;
     private volatile boolean hasFollowed;
     private volatile boolean hasPrimary;
+    private volatile boolean adopts;
+    /// The server has to load its dump before an adoption. A clone only sets that file aside.
+    private volatile boolean conversionDeferred;
     private Optional<RedisSettings> settings = Optional.empty();
     private long settingsAt;
     private final RedisBusyCheck busyCheck = new RedisBusyCheck(this::millis);
     private Optional<RedisConversion> conversion = Optional.empty();
     private Optional<Path> unloadedDump = Optional.empty();
+    private volatile Optional<String> untestedVersion = Optional.empty();
     private volatile Optional<Path> directory = Optional.empty();
     private volatile Optional<RedisCloneProgress> clone = Optional.empty();
 
@@ -70,9 +74,15 @@ final class RedisVerbs implements DriverVerbs {
     }
 
     @Override
+    public boolean ignoresItsFiles() {
+        return conversionDeferred;
+    }
+
+    @Override
     public void open(CopyGoal goal) {
         group = CopyObservation.ownerOf(goal);
         hasPrimary = goal.task() instanceof CopyGoal.Follow;
+        adopts = goal.adopt();
     }
 
     private String owner() {
@@ -98,12 +108,16 @@ final class RedisVerbs implements DriverVerbs {
         if ("1".equals(info.get("loading")) && !"1".equals(info.get("master_sync_in_progress"))) {
             throw new IOException("Redis is loading its data");
         }
+        untestedVersion = RedisVersion.untested(info);
         var line = DurableFile.read(idFile()).strip();
         var dataId = line.startsWith(owner()) ? line.substring(owner().length()) : "";
         hasData = !dataId.isEmpty();
         var current = settings(info);
         var place = directory.orElseThrow();
         temporaryDump = Optional.of(place.resolve("temp-" + info.get("process_id") + ".rdb"));
+        if (conversionDeferred && adopts) {
+            positions = Optional.empty();
+        }
         if (positions.isEmpty()) {
             if (conversion.isEmpty() && !line.equals(unfinishedLine())) {
                 requireNewestData(info, current, place, line.split(" ", 2)[0]);
@@ -135,18 +149,17 @@ final class RedisVerbs implements DriverVerbs {
             throws IOException {
         var recorded = RedisPositionFile.parse(DurableFile.read(place.resolve(RedisPositionFile.NAME)), writer);
         var needed = RedisConversion.needed(redis, current, recorded, hasData);
-        if (hasPrimary && !hasData && needed.filter(RedisConversion::loadsDump).isPresent()) {
-            // A clone is about to replace this data, so the server need not be able to load it.
-            new RedisFiles(redis).setUnloadedDumpAside();
-        } else if (needed.isPresent()) {
-            if (RedisFiles.hasKeys(info)) {
+        boolean isNew = Files.notExists(place.resolve(ID_FILE));
+        conversionDeferred = needed.isPresent() && isNew && !adopts;
+        if (needed.isPresent() && !conversionDeferred) {
+            if (RedisFiles.hasKeys(info) || new RedisUnloadedFiles(redis).areAtRisk()) {
                 // It may be a backup that somebody has put there.
                 new RedisFiles(redis).keepLoadedFiles();
             }
             conversion = needed;
             settings = Optional.empty();
             throw needed.get().restart();
-        } else if (!hasPrimary && current.isPersistent() && !RedisFiles.hasKeys(info)
+        } else if (!isNew && !hasPrimary && current.isPersistent() && !RedisFiles.hasKeys(info)
                 && recorded.checkedAgainst(AppendOnlyEnd.of(place, current))
                         .loaded(info, RedisPositionFile.inventedId(info)).term() == 0) {
             // Without a primary, the group could begin again with this empty copy.
@@ -196,7 +209,17 @@ final class RedisVerbs implements DriverVerbs {
     }
 
     @Override
+    public Optional<String> untestedVersion() {
+        return untestedVersion;
+    }
+
+    @Override
     public void adopt() throws IOException {
+        var info = redis.info();
+        if (Files.notExists(idFile()) && !RedisFiles.hasKeys(info)
+                && RedisSettings.of(redis, List.of()).isPersistent()) {
+            new RedisUnloadedFiles(redis).requireNone(false);
+        }
         DurableFile.write(idFile(), newIdLine());
     }
 
@@ -245,6 +268,7 @@ final class RedisVerbs implements DriverVerbs {
             files.setDataAside();
         }
         DurableFile.write(idFile, unfinished);
+        conversionDeferred = false;
         // A new history makes it ask for all the data. No address leads here meanwhile.
         positions.orElseThrow().expectNothing();
         redis.pipeline(

@@ -121,6 +121,7 @@ public final class VerbDriver implements CopyDriver {
             seen.volumes = verbs.directory().stream().toList();
             seen.persistence = report.facts().persistence();
             seen.remarks = report.facts().remarks();
+            verbs.untestedVersion().ifPresent(version -> seen.remark("FCI has not been tested with " + version));
             seen.former = report.facts().former();
             noteFaults(report.facts().faults(), now);
             return awaitsLostId(report, now) ? Optional.empty() : Optional.of(report);
@@ -128,6 +129,7 @@ public final class VerbDriver implements CopyDriver {
             System.err.println("fci-copy: " + e.getMessage());
             ServerProcess.kill(server.handle());
             server.awaitExit();
+            answered = false;
             server = new ServerProcess("its server",
                     Stream.concat(command.stream(), e.extraArguments.stream()).toList(), Map.of(), wake);
             return Optional.empty();
@@ -241,11 +243,16 @@ public final class VerbDriver implements CopyDriver {
                 acknowledged, false, true, followers, false, acknowledged ? Math.min(least, report.offset()) : 0));
     }
 
-    private Optional<Callable<Runnable>> next(CopyGoal goal, CopyGoal.Task task) {
+    private Optional<Callable<Runnable>> next(CopyGoal goal, CopyGoal.Task task) throws CopyFailure {
         if (promoted && !(task instanceof CopyGoal.Lead)) {
             return demote();
         }
         if (goal.adopt() && seen.dataId.isEmpty()) {
+            var untested = verbs.untestedVersion().filter(_ -> goal.requiresTestedVersion());
+            if (untested.isPresent()) {
+                throw new CopyFailure("FCI has not been tested with " + untested.get()
+                        + "; use a supported version, or set replication.allow_untested_version");
+            }
             return verb(verbs::adopt, () -> {});
         }
         if (task instanceof CopyGoal.Follow primary && (seen.dataId.isEmpty() || seen.dataId.equals(goal.discard())
@@ -354,7 +361,7 @@ public final class VerbDriver implements CopyDriver {
         if (running.isPresent()) {
             running.get().job().cancel();
         }
-        if (!answered && verbs.savesAtExit()) {
+        if ((!answered || verbs.ignoresItsFiles()) && verbs.savesAtExit()) {
             // It has taken no write yet, so it has nothing to save.
             ServerProcess.kill(server.handle());
             return;

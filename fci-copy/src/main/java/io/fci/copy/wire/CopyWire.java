@@ -68,7 +68,8 @@ public final class CopyWire {
                 .put("adopt", goal.adopt())
                 .put("retired", goal.retiredRun()).put("discard", goal.discard())
                 .putIfSet("protects_unlogged", goal.protectsUnlogged()).putIfSet("needed", goal.needed())
-                .putPosition("acknowledged", goal.acknowledged());
+                .putPosition("acknowledged", goal.acknowledged())
+                .putIfSet("requires_tested_version", goal.requiresTestedVersion());
         PostgresWire.write(goal.postgres(), out);
         return (switch (goal.task()) {
             case CopyGoal.Seal() -> out.put("task", "seal");
@@ -85,7 +86,8 @@ public final class CopyWire {
     public static CopyGoal goal(String line) throws IOException {
         return decode(line, in -> new CopyGoal(task(in), new Replication.Secret(in.text("secret")), in.all("peer"),
                 in.flag("adopt"), in.text("retired"), in.text("discard"), in.flag("protects_unlogged"),
-                in.flag("needed"), PostgresWire.read(in), in.position("acknowledged")));
+                in.flag("needed"), PostgresWire.read(in), in.position("acknowledged"),
+                in.flag("requires_tested_version")));
     }
 
     private static CopyGoal.Task task(WireFields in) {

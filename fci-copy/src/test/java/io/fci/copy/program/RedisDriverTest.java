@@ -26,6 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The roles and the files of Redis copies.
 @ServerTest
 class RedisDriverTest {
+    /// Otherwise Valkey 9.1 turns the dump that it has received into its append-only file, in one step.
+    private static final String REWRITE_AFTER_CLONE = "aof-use-rdb-preamble no";
+
     @RegisterExtension
     private final RedisGroup group = new RedisGroup();
     private final TestCopy n1 = group.addCopy();
@@ -52,6 +55,7 @@ class RedisDriverTest {
     void aCloneHasNoIdWhileItsAppendOnlyFileHasTheOldData() throws Exception {
         group.start(n1, "replicated");
         group.use(RedisGroup.Persistence.APPEND_ONLY, n2);
+        group.set(n2, REWRITE_AFTER_CLONE);
         group.createData(n2, "earlier");
         try (var rewrite = n2.hold(step -> step.is(RENAME, "temp-rewriteaof-bg-.*"))) {
             n2.start().order(group.follow());
@@ -70,6 +74,7 @@ class RedisDriverTest {
             throws Exception {
         group.start(n1, "first");
         group.use(persistence, n2);
+        group.set(n2, REWRITE_AFTER_CLONE);
         var permissions = Files.getPosixFilePermissions(n2.disk);
         try {
             try (var write = n2.hold(step -> step.is(RENAME, file))) {
@@ -91,6 +96,7 @@ class RedisDriverTest {
     void aServerThatStopsAnsweringForAWhileIsNotClonedAgain() throws Exception {
         group.start(n1, "replicated");
         group.use(RedisGroup.Persistence.APPEND_ONLY, n2);
+        group.set(n2, REWRITE_AFTER_CLONE);
         try (var rewrite = n2.hold(step -> step.is(RENAME, "temp-rewriteaof-bg-.*"))) {
             n2.start().order(group.follow());
             rewrite.awaitHeld();
@@ -275,6 +281,7 @@ class RedisDriverTest {
     void aRepeatedCloneDoesNotSetThePrimarysDataAside() throws Exception {
         group.start(n1, "replicated");
         group.use(RedisGroup.Persistence.APPEND_ONLY, n2);
+        group.set(n2, REWRITE_AFTER_CLONE);
         try (var rewrite = n2.hold(step -> step.is(RENAME, "temp-rewriteaof-bg-.*"))) {
             n2.start().order(group.follow());
             rewrite.awaitHeld();
@@ -328,6 +335,23 @@ class RedisDriverTest {
         n1.await("has started", status -> status.phase() != STARTING);
         assertThat(n1.settle().phase()).isEqualTo(STANDBY);
         assertThat(group.call(n1, "SET", "late", "")).startsWith("READONLY");
+    }
+
+    @Test
+    void anUntestedVersionIsAdoptedOnlyIfTheGroupAllowsItAndThenKeepsRunning() throws Exception {
+        group.createData(n1, "earlier");
+        group.useUntestedVersion(n1.directory);
+        n1.start().orderAdoption();
+        assertThat(n1.awaitExit()).containsPattern("(Redis|Valkey) 1;.*allow_untested_version");
+        assertThat(n1.disk.resolve(RedisVerbs.ID_FILE)).doesNotExist();
+
+        n1.requiresTestedVersion = false;
+        n1.start().adopt();
+        n1.stop();
+        n1.requiresTestedVersion = true;
+        group.promote(n1.start());
+        assertThat(group.keys(n1)).containsExactly("earlier");
+        assertThat(n1.status().details().facts().remarks()).contains("has not been tested");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.fci.copy.program;
 
 import static io.fci.copy.testing.Installation.words;
 import static io.fci.core.state.CopyReport.Phase.STANDBY;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.copy.driver.DurableFile;
@@ -33,6 +34,8 @@ final class RedisGroup extends CopyGroup {
         }
     }
 
+    private List<String> server = List.of(SERVER);
+
     RedisGroup() {
         super(true);
     }
@@ -51,11 +54,21 @@ final class RedisGroup extends CopyGroup {
 
     @Override
     protected List<String> arguments(TestCopy copy) {
-        return words("program", 1, "redis", SERVER, config(copy));
+        return words("program", 1, "redis", server, config(copy));
     }
 
     private static Path config(TestCopy copy) {
         return copy.directory.resolve("redis.conf");
+    }
+
+    /// From now on, copies run a server that differs from the real one only in its major version, which is 1.
+    void useUntestedVersion(Path directory) throws IOException, InterruptedException {
+        var real = Path.of(Installation.run("sh", "-c", "command -v \"$0\"", SERVER));
+        var version = Installation.run(real, "--version").replaceFirst(".* v=([0-9.]+) .*", "$1");
+        var changed = Files.writeString(directory.resolve(real.getFileName()),
+                DurableFile.read(real).replace(version + "\0", "1" + version.substring(1) + "\0"), ISO_8859_1);
+        Installation.run("chmod", "a+rx", changed);
+        server = words("env", "LD_LIBRARY_PATH=" + real.getParent().resolveSibling("lib"), changed);
     }
 
     void use(Persistence persistence, TestCopy copy) throws IOException {

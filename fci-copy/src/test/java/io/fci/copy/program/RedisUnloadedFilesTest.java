@@ -1,7 +1,7 @@
 package io.fci.copy.program;
 
 import static io.fci.copy.program.RedisGroup.Persistence.APPEND_ONLY;
-import static io.fci.core.state.CopyReport.Phase.STARTING;
+import static io.fci.core.state.CopyReport.Phase.EMPTY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,7 +29,7 @@ class RedisUnloadedFilesTest {
     private static void assertWaitsBecauseOf(TestCopy copy, String file) throws Exception {
         copy.start().orderAdoption();
         copy.await("names " + file, status -> status.details().note().contains(file));
-        assertThat(copy.settle().phase()).isEqualTo(STARTING);
+        assertThat(copy.settle().dataId()).isEmpty();
         copy.stop();
     }
 
@@ -54,6 +54,33 @@ class RedisUnloadedFilesTest {
         Files.write(dump, original);
         n1.start().adopt();
         assertThat(group.keys(n1)).containsExactly("first");
+    }
+
+    @Test
+    void aNewCopyKeepsItsDumpUntilItIsAdopted() throws Exception {
+        group.createData(n1, "earlier");
+        group.use(APPEND_ONLY, n1);
+        n1.start().seal();
+        n1.stop();
+        n1.start().seal();
+        n1.adopt();
+        assertThat(group.keys(n1)).containsExactly("earlier");
+        group.promote(n1);
+        n1.stop();
+        assertThat(n1.start().seal().offer().orElseThrow().position().term()).isEqualTo(group.term());
+        assertThat(group.keys(n1)).containsExactly("earlier");
+    }
+
+    @Test
+    void aNewStandbyNeedNotLoadItsDump() throws Exception {
+        group.use(APPEND_ONLY, n2);
+        Files.writeString(n2.disk.resolve("dump.rdb"), "not loaded");
+        assertThat(n2.start().seal().phase()).isEqualTo(EMPTY);
+        n2.stop();
+        n2.start().seal();
+        group.start(n1, "replicated");
+        group.attach(n2);
+        assertThat(group.dumpsSetAside(n2)).containsExactly("not loaded");
     }
 
     @Test

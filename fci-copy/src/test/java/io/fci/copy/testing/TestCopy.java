@@ -50,6 +50,7 @@ public final class TestCopy {
     private final Function<TestCopy, List<String>> arguments;
     /// Whether its goals say that the group cannot do without it.
     public boolean needed;
+    public boolean requiresTestedVersion = true;
     /// For its next goals and checks.
     public PostgresGoal postgres = PostgresGoal.NONE;
     /// The log's record, for its next goals.
@@ -205,7 +206,7 @@ public final class TestCopy {
     private void send(CopyGoal.Task task, boolean adopt, String retiredRun, String discard) throws IOException {
         daemon.orElseThrow()
                 .send(new CopyGoal(task, SECRET, PEERS, adopt, retiredRun, discard, true, needed, postgres,
-                        acknowledged));
+                        acknowledged, requiresTestedVersion));
     }
 
     /// Returns when it offers its position, or has found that it has no data.

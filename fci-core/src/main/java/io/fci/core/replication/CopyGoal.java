@@ -14,15 +14,17 @@ import java.util.List;
 /// @param needed commits or a promotion cannot do without this standby, or this asynchronous primary has to hand its
 ///        last writes over, because they could be lost with its node
 /// @param acknowledged the log's record of a synchronous commit; [CopyPosition#UNKNOWN] if it has none
+/// @param requiresTestedVersion an adoption must refuse a major version of the server that FCI was never tested with
 public record CopyGoal(Task task, Replication.Secret secret, List<String> peers, boolean adopt, String retiredRun,
-        String discard, boolean protectsUnlogged, boolean needed, PostgresGoal postgres, CopyPosition acknowledged) {
+        String discard, boolean protectsUnlogged, boolean needed, PostgresGoal postgres, CopyPosition acknowledged,
+        boolean requiresTestedVersion) {
     public CopyGoal {
         peers = List.copyOf(peers);
     }
 
     public CopyGoal withTask(Task next) {
         return new CopyGoal(next, secret, peers, adopt, retiredRun, discard, protectsUnlogged, needed, postgres,
-                acknowledged);
+                acknowledged, requiresTestedVersion);
     }
 
     public sealed interface Task {}

@@ -6,6 +6,7 @@ import io.fci.core.placement.Switchover;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
@@ -40,7 +41,8 @@ public final class CopyGoals {
                 replication.adoption().filter(adoption -> !adoption.discardUnlogged()).isPresent(),
                 !owns && isNeeded(state, group, self), PostgresGoal.of(state, group, self, owns),
                 replication.acknowledged().filter(_ -> !CopyStates.policy(group).asynchronous())
-                        .orElse(CopyPosition.UNKNOWN));
+                        .orElse(CopyPosition.UNKNOWN),
+                Feature.TESTED_VERSIONS.isIn(state) && !CopyStates.policy(group).allowsUntestedVersion());
     }
 
     private static boolean isNeeded(State state, Group group, NodeName self) {

@@ -215,7 +215,9 @@ public enum Feature {
     CHECKED_REBUILDS(6),
     /// The policy `lease` refuses OCF agents that hand their work to another daemon. A group that has one anyway, or a
     /// disk that turns out to be shared, fails over only after fencing.
-    UNCOVERED_RESOURCES(6);
+    UNCOVERED_RESOURCES(6),
+    /// A new group adopts an untested major version of its server only if its definition allows that.
+    TESTED_VERSIONS(6);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -201,6 +201,10 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
                 resource -> resource.kind() instanceof Replicated data && !data.settings().discard().isEmpty())) {
             return Optional.of(Feature.PLANNED_LOSSES);
         }
+        if (resources.stream().anyMatch(
+                resource -> resource.kind() instanceof Replicated data && data.policy().allowsUntestedVersion())) {
+            return Optional.of(Feature.TESTED_VERSIONS);
+        }
         if (replicated().filter(
                 each -> !each.settings().equals(PostgresSettings.NONE) || !each.tls().equals(Replicated.Tls.UNVERIFIED))
                 .isPresent()) {

@@ -19,8 +19,14 @@ public record Replicated(Engine engine, Policy policy) implements ResourceKind {
     /// @param minCopies empty: 2, or 1 with fewer than three copies
     /// @param standbyTimeoutMillis a copy that holds up a commit for this long is dropped
     /// @param asynchronous commits wait for no other copy, so a failover may lose some
-    public record Policy(NodeName dataFrom, OptionalInt minCopies, long standbyTimeoutMillis, boolean asynchronous) {
+    /// @param allowsUntestedVersion the adoption accepts a major version that FCI was never tested with
+    public record Policy(NodeName dataFrom, OptionalInt minCopies, long standbyTimeoutMillis, boolean asynchronous,
+            boolean allowsUntestedVersion) {
         public static final long STANDBY_TIMEOUT_MILLIS = 2_000;
+
+        public Policy(NodeName dataFrom, OptionalInt minCopies, long standbyTimeoutMillis, boolean asynchronous) {
+            this(dataFrom, minCopies, standbyTimeoutMillis, asynchronous, false);
+        }
     }
 
     /// The software, as far as it takes to run a copy. No rule depends on which one it is.

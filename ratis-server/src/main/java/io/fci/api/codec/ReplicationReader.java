@@ -63,7 +63,7 @@ final class ReplicationReader {
                         ? Durations.millis(FIELD + ".standby_timeout", "standby timeout", given.getStandbyTimeout(),
                                 MIN_STANDBY_TIMEOUT, MAX_STANDBY_TIMEOUT)
                         : Replicated.Policy.STANDBY_TIMEOUT_MILLIS,
-                given.getAllowDataLoss());
+                given.getAllowDataLoss(), given.getAllowUntestedVersion());
     }
 
     private static Replicated.Engine postgresql(String field, io.fci.v1.Postgresql given) {

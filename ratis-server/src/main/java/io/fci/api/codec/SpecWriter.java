@@ -104,7 +104,8 @@ public final class SpecWriter {
 
     private static io.fci.v1.Replication write(Replicated.Policy policy) {
         var message = io.fci.v1.Replication.newBuilder().setDataFrom(ApiNames.of(policy.dataFrom()))
-                .setStandbyTimeout(Durations.of(policy.standbyTimeoutMillis())).setAllowDataLoss(policy.asynchronous());
+                .setStandbyTimeout(Durations.of(policy.standbyTimeoutMillis())).setAllowDataLoss(policy.asynchronous())
+                .setAllowUntestedVersion(policy.allowsUntestedVersion());
         policy.minCopies().ifPresent(message::setMinCopies);
         return message.build();
     }

@@ -279,7 +279,8 @@ final class SpecCodec {
     private static SpecProto.Replicated encode(Replicated replicated) {
         var policy = replicated.policy();
         var out = SpecProto.Replicated.newBuilder().setDataFrom(policy.dataFrom().value())
-                .setStandbyTimeoutMillis(policy.standbyTimeoutMillis()).setAsynchronous(policy.asynchronous());
+                .setStandbyTimeoutMillis(policy.standbyTimeoutMillis()).setAsynchronous(policy.asynchronous())
+                .setAllowsUntestedVersion(policy.allowsUntestedVersion());
         policy.minCopies().ifPresent(out::setMinCopies);
         switch (replicated.engine()) {
             case Replicated.Postgresql pg ->
@@ -304,7 +305,8 @@ final class SpecCodec {
         };
         return new Replicated(engine, new Replicated.Policy(NODE.apply(in.getDataFrom(), at.in("data_from")),
                 at.natural("min_copies", in.hasMinCopies(), in.getMinCopies()),
-                at.natural("standby_timeout_millis", in.getStandbyTimeoutMillis()), in.getAsynchronous()));
+                at.natural("standby_timeout_millis", in.getStandbyTimeoutMillis()), in.getAsynchronous(),
+                in.getAllowsUntestedVersion()));
     }
 
     static List<SpecProto.Label> encode(SortedMap<String, String> labels) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.TextFormat;
 import io.fci.api.access.Redaction;
+import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupSpec;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,13 @@ class ReplicationReaderTest {
         assertThatThrownBy(() -> read(FROM)).hasMessageContaining("no postgresql or replicated resource");
         assertThatThrownBy(() -> read(postgresql("cluster: '15/main'"))).hasMessageContaining("data_from");
         assertThatThrownBy(() -> read(FROM + REDIS)).hasMessageContaining("allow_data_loss");
+    }
+
+    @Test
+    void allowingAnUntestedVersionIsStoredAndNeedsItsFeature() throws TextFormat.ParseException {
+        var spec = read("replication { data_from: 'n1' allow_data_loss: true allow_untested_version: true }" + REDIS);
+        assertThat(spec.needs()).contains(Feature.TESTED_VERSIONS);
+        assertThat(SpecWriter.write(spec, Group.Desired.ONLINE).getReplication().getAllowUntestedVersion()).isTrue();
     }
 
     @Test
