@@ -3,6 +3,7 @@ package io.fci.copy.postgresql;
 import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
+import io.fci.copy.driver.DurableFile;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
@@ -67,6 +68,9 @@ final class PgArchive {
                 // This comes first, because it may free the space that the ledger needs.
                 spoolOldSegments(wal.get());
                 ledger.store(0);
+            } else if (adopted) {
+                // The archive that a former group has kept ends here, and one that is enabled later begins anew.
+                DurableFile.delete(layout.data().resolve(ArchiveLedger.FILE));
             }
         } catch (IOException e) {
             log(e);
@@ -75,6 +79,9 @@ final class PgArchive {
 
     private void readProgress(WalFiles files) throws IOException {
         ledger.load();
+        if (!ledger.isKnown()) {
+            ledger.inherit(files, new ArchiveSpool(layout, files).segments());
+        }
         long led = Math.max(ledger.led, ledTerm);
         ledTerm = 0;
         if (led > 0 && ledger.isKnown()) {
@@ -120,6 +127,29 @@ final class PgArchive {
         }
     }
 
+    /// The data of a former group is about to be set aside. No other copy may have its unarchived segments.
+    void beforeSettingAside(PgPrimaryAccess source) throws InterruptedException {
+        try {
+            var archived = ArchiveLedger.archivedIn(layout.data());
+            if (archived.isEmpty() || !source.systemIdentifier().equals(PgData.systemIdentifier(layout.data()))) {
+                return;
+            }
+            var files = WalFiles.of(layout);
+            var timelines = new PgTimelines(files.directory());
+            // The new group may use the same timelines for other WAL.
+            var fork = timelines.divergence(source.history(), source.primary().term());
+            var later = new WalRanges();
+            var history = files.history(timelines.newest());
+            history.ranges().stream().filter(range -> range.timeline() >= fork.term()).forEach(range -> later
+                    .add(range.timeline(), fork.offset() / files.segmentBytes(), Long.MAX_VALUE));
+            var spool = new ArchiveSpool(layout, files);
+            spool.keepOnly(WalRanges.of(spool.segments()).without(later));
+            spool.copyBeyondLimit(spool.candidates(history.without(later).without(archived)));
+        } catch (IOException e) {
+            log(e);
+        }
+    }
+
     /// A clone comes before the archive, because commits may wait for it. Nothing is given up unless that is enough.
     void makeRoom(long bytes) throws IOException {
         if (wal.isPresent() && bytes > 0) {
@@ -135,6 +165,9 @@ final class PgArchive {
         try {
             for (var ready : wal.isPresent() && !standbysArchive ? wal.get().queue("") : List.<Path>of()) {
                 WalFiles.withdraw(ready);
+            }
+            if (wal.isPresent()) {
+                wal.get().preventPartialSegment();
             }
         } catch (IOException e) {
             log(e);
@@ -206,6 +239,15 @@ final class PgArchive {
         job = Optional.empty();
         leading = Optional.empty();
         findings = PrimaryArchiver.Findings.NONE;
+    }
+
+    /// A later group has to know the last timeline, even if its term was too short for a round.
+    void afterShutdown() {
+        try {
+            ledger.store(ledTerm);
+        } catch (IOException e) {
+            log(e);
+        }
     }
 
     private static void log(IOException e) {

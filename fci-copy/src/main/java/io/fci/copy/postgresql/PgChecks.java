@@ -17,7 +17,6 @@ import java.util.TreeMap;
 
 /// Refuses the layouts that the driver cannot handle. It changes nothing.
 public final class PgChecks {
-    private static final int MIN_VERSION = 15;
     private static final int MAX_SOCKET_PATH = 107;
     private static final List<String> PROGRAMS = List.of("postgres", "pg_ctl", "pg_controldata", "pg_basebackup",
             "pg_rewind", "psql");
@@ -107,8 +106,8 @@ public final class PgChecks {
         refuseIf(!layout.config().startsWith(data) && !Files.isReadable(layout.config()),
                 layout.config() + " is missing; create the cluster on every node, or copy its configuration");
         int version = layout.version();
-        refuseIf(version < MIN_VERSION,
-                "PostgreSQL " + version + " is not supported; use version " + MIN_VERSION + " or later");
+        refuseIf(version < PgVersions.OLDEST,
+                "PostgreSQL " + version + " is not supported; use version " + PgVersions.OLDEST + " or later");
     }
 
     static void beforeAdoption(PgLayout layout) throws CopyFailure, IOException, InterruptedException {

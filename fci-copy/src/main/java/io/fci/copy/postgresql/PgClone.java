@@ -33,6 +33,9 @@ record PgClone(PgDriver driver, PgPrimaryAccess access, PgSource source, PgRepla
             if (device(need.getKey()).equals(device(driver.layout.spool()))) {
                 driver.archive().makeRoom(need.getValue() - old - store.getUsableSpace());
             }
+            if (device(need.getKey()).equals(device(driver.layout.home()))) {
+                driver.divergedWal.makeRoom(need.getValue() - old - store.getUsableSpace());
+            }
             long free = store.getUsableSpace();
             if (free + old < need.getValue()) {
                 throw new IOException("a clone needs " + (need.getValue() >> 20) + " MB, and " + need.getKey() + " has "
@@ -64,7 +67,8 @@ record PgClone(PgDriver driver, PgPrimaryAccess access, PgSource source, PgRepla
     }
 
     /// @param rateBytes per second; 0: no limit
-    void run(long rateBytes) throws IOException, InterruptedException {
+    /// @param verifies whether a damaged page fails the clone
+    void run(long rateBytes, boolean verifies) throws IOException, InterruptedException {
         var arguments = new ArrayList<>(List.of("--pgdata", replacement.work.toString(), "--dbname", access.forTools(),
                 "--slot", access.slot(), "--wal-method=stream", "--checkpoint=fast", "--no-manifest", "--no-password"));
         for (var volume : replacement.volumes()) {
@@ -72,6 +76,9 @@ record PgClone(PgDriver driver, PgPrimaryAccess access, PgSource source, PgRepla
             arguments.add(volume.isWal()
                     ? "--waldir=" + staging
                     : "--tablespace-mapping=" + escaped(volume.directory()) + "=" + escaped(staging));
+        }
+        if (!verifies) {
+            arguments.add("--no-verify-checksums");
         }
         if (rateBytes > 0) {
             arguments.add("--max-rate=" + (rateBytes >> 10));

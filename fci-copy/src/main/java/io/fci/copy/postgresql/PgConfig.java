@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 final class PgConfig {
     /// No standby has this name, so no commit returns.
     static final String NOBODY = "fci_nobody";
+    static final String WAL_KEEP_SIZE = "wal_keep_size";
     static final List<String> MANAGED = List.of("synchronous_standby_names", "primary_conninfo", "primary_slot_name");
     final PgUserSettings user;
     final PgFixedSettings fixed;
@@ -33,12 +34,15 @@ final class PgConfig {
     private final PgLayout layout;
     private final Path userRules;
     private final boolean maySyncSlots;
+    /// Not this object's lock, because a read from a stalled data volume must not hold up the driver.
+    private final Object overridesLock = new Object();
     private PostgresSettings group = PostgresSettings.NONE;
     /// The slots of the set's members, for which logical senders wait. Empty without logical slots.
     private Optional<String> memberSlots = Optional.empty();
     private Managed managed = Managed.SEALED;
     private List<String> peers = List.of();
     private boolean forcesPeerRule;
+    private long walKeepMegabytes;
     private Optional<String> frozen = Optional.empty();
     private String rules = "";
     private Optional<String> lastUserRules = Optional.empty();
@@ -61,6 +65,7 @@ final class PgConfig {
         this.user = new PgUserSettings(layout);
         this.userRules = Path.of(layout.setting("hba_file"));
         this.fixed = new PgFixedSettings(layout, promotesFrom);
+        this.walKeepMegabytes = fixed.walKeepMegabytes;
         this.maySyncSlots = fixed.isLogical() && layout.version() >= PgSettingsCheck.MIN_LOGICAL_VERSION;
     }
 
@@ -142,15 +147,45 @@ final class PgConfig {
     ///
     /// @return whether there was any
     boolean removeOverrides() throws IOException {
+        return removeOverrides(MANAGED);
+    }
+
+    private boolean removeOverrides(List<String> names) throws IOException {
+        synchronized (overridesLock) {
+            return rewriteOverrides(names);
+        }
+    }
+
+    private boolean rewriteOverrides(List<String> names) throws IOException {
         var file = layout.data().resolve("postgresql.auto.conf");
         var lines = DurableFile.read(file).lines().toList();
         var kept = lines.stream()
-                .filter(line -> !MANAGED.contains(line.strip().split("[\\s=]", 2)[0].toLowerCase(Locale.ROOT)))
+                .filter(line -> !names.contains(line.strip().split("[\\s=]", 2)[0].toLowerCase(Locale.ROOT)))
                 .toList();
         if (kept.size() < lines.size()) {
             DurableFile.write(file, String.join("\n", kept) + "\n");
         }
         return kept.size() < lines.size();
+    }
+
+    /// @return whether the server has to reload
+    boolean keepWal(long megabytes) throws IOException {
+        return setWalKeep(megabytes) || removeOverrides(List.of(WAL_KEEP_SIZE));
+    }
+
+    private synchronized boolean setWalKeep(long megabytes) throws IOException {
+        long before = walKeepMegabytes;
+        if (megabytes == before) {
+            return false;
+        }
+        walKeepMegabytes = megabytes;
+        try {
+            write(managed);
+        } catch (IOException e) {
+            walKeepMegabytes = before;
+            throw e;
+        }
+        return true;
     }
 
     synchronized Managed managed() {
@@ -166,7 +201,7 @@ final class PgConfig {
         text.append(frozen.orElse("include " + quoted(layout.config().toString()))).append('\n');
         text.append(lines(group.parameters())).append(lines(slotSettings(next, slots)));
         // Each reload would log an error for a file that differs from the command line.
-        text.append(lines(fixed.values()));
+        text.append(lines(fixed.values())).append(lines(Map.of(WAL_KEEP_SIZE, walKeepMegabytes + "MB")));
         for (int i = 0; i < MANAGED.size(); i++) {
             text.append(MANAGED.get(i)).append(" = ").append(quoted(next.values().get(i))).append('\n');
         }

@@ -61,6 +61,11 @@ final class PgData {
         DurableFile.write(data.resolve(ID_FILE), prefix(data) + id + "\n");
     }
 
+    /// Makes the directory other data, which a rebuild sets aside.
+    void disown() throws IOException {
+        DurableFile.delete(data.resolve(ID_FILE));
+    }
+
     /// A server keeps writing to files that have been deleted, and would acknowledge commits.
     void requirePresent() throws CopyFailure {
         if (Files.notExists(data.resolve(ID_FILE))) {

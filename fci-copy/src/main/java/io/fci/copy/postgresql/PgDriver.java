@@ -32,12 +32,14 @@ public final class PgDriver implements CopyDriver {
     final Runnable wake;
     final PgTimelines timelines;
     final PgSettings settings;
+    final DivergedWal divergedWal;
     private PgStage stage = this::open;
     private Optional<PgData> data = Optional.empty();
     private Optional<PgRole> role = Optional.empty();
     private Optional<PgServer> server = Optional.empty();
     private Optional<PgHealth> health = Optional.empty();
     private Optional<DeclaredSlots> slots = Optional.empty();
+    private Optional<PgLoginCheck> logins = Optional.empty();
     private PostgresGoal lastGoal = PostgresGoal.NONE;
     private Optional<PgArchive> archive = Optional.empty();
     private Optional<AcknowledgedFile> acknowledged = Optional.empty();
@@ -49,6 +51,7 @@ public final class PgDriver implements CopyDriver {
             throws CopyFailure, IOException, InterruptedException {
         this.layout = layout.withOverlay(layout.home().resolve(PgLayout.OVERLAY));
         this.settings = new PgSettings(this.layout);
+        this.divergedWal = new DivergedWal(layout);
         this.node = node;
         this.seen = seen;
         this.wake = wake;
@@ -110,6 +113,7 @@ public final class PgDriver implements CopyDriver {
         if (health.isPresent()) {
             health().describe(seen);
             slots.orElseThrow().exchange(lastGoal.settings(), primary, seen);
+            logins.orElseThrow().exchange(primary, lastGoal.standbys(), seen);
         }
         divergence.ifPresent(PgDivergenceCheck::describe);
         server.ifPresent(running -> settings.describe(seen, running.config));
@@ -180,6 +184,9 @@ public final class PgDriver implements CopyDriver {
         }
         if (goal.adopt() && data().id().isEmpty()) {
             PgChecks.beforeAdoption(layout);
+            if (goal.requiresTestedVersion()) {
+                PgVersions.requireTested(layout);
+            }
             PatroniCheck.requireAbsent(layout, goal.postgres().reusesData());
             if (goal.protectsUnlogged()) {
                 PgChecks.requireNoUnloggedRows(layout);
@@ -322,6 +329,7 @@ public final class PgDriver implements CopyDriver {
         if (health.isEmpty()) {
             health = Optional.of(new PgHealth(this, lastGoal));
             slots = Optional.of(new DeclaredSlots(layout, server()));
+            logins = Optional.of(new PgLoginCheck());
         }
     }
 
@@ -360,6 +368,7 @@ public final class PgDriver implements CopyDriver {
         if (health.isPresent()) {
             health.get().cancel();
             slots.orElseThrow().cancel();
+            logins.orElseThrow().cancel();
             health = Optional.empty();
         }
     }
@@ -373,6 +382,7 @@ public final class PgDriver implements CopyDriver {
             server().shutDown();
             stopping.await(lastGoal.settings());
             server().config.files.discard();
+            archive().afterShutdown();
             stopping.finalPosition().ifPresent(end -> seen.end = Optional.of(end));
         }
         if (data.isPresent() && data().id().isPresent()) {

@@ -30,6 +30,9 @@ final class PgFixedSettings {
             "recovery_target_timeline=latest", "recovery_target=", "recovery_target_lsn=", "recovery_target_name=",
             "recovery_target_time=", "recovery_target_xid=", "recovery_min_apply_delay=0", "update_process_title=on");
 
+    /// The usual `wal_keep_size`. It is not on the command line, so that [PgWalGuard] can lower it.
+    final long walKeepMegabytes;
+
     private final PgLayout layout;
     private final Map<String, String> values = new TreeMap<>();
     private final List<String> raised = new ArrayList<>();
@@ -58,9 +61,10 @@ final class PgFixedSettings {
             values.put("wal_level", "logical");
         }
         long walLimit = layout.walLimitMegabytes();
+        this.walKeepMegabytes = walKeepMegabytes(walLimit);
         values.putAll(Map.of("data_directory", layout.data().toString(), "hba_file",
                 layout.home().resolve("pg_hba.conf").toString(),
-                "max_slot_wal_keep_size", walLimit + "MB", "wal_keep_size", walKeepMegabytes(walLimit) + "MB"));
+                "max_slot_wal_keep_size", walLimit + "MB"));
         promotesFrom.ifPresent(timeline -> values.putAll(Map.of("hot_standby", "off", "restore_command", "false",
                 "recovery_target_timeline", Long.toString(timeline))));
     }
@@ -105,7 +109,8 @@ final class PgFixedSettings {
     Map<String, String> overriding() {
         var overriding = new TreeMap<>(values);
         overriding.keySet().removeAll(EXTENDED);
-        overriding.putAll(Map.of("hot_standby", "on", "recovery_target_timeline", "latest"));
+        overriding.putAll(Map.of("hot_standby", "on", "recovery_target_timeline", "latest", PgConfig.WAL_KEEP_SIZE,
+                walKeepMegabytes + "MB"));
         overriding.keySet().removeIf(name -> LIMITS.containsKey(name) && !raised.contains(name)
                 && !(name.equals("max_wal_senders") && limit(name) == MIN_SENDERS));
         pendingRestart().stream().filter(name -> !raised.contains(name)).forEach(overriding::remove);

@@ -35,6 +35,7 @@ final class PgHealth {
     private final PgServer server;
     private final PgDriver driver;
     private final PgCloneCheck cloneCheck;
+    private final PgWalGuard walGuard;
     private final BackgroundJob<Void> job;
     private volatile Optional<CopyGoal.Lead> primary = Optional.empty();
     private volatile Findings findings = new Findings();
@@ -60,6 +61,7 @@ final class PgHealth {
         this.server = driver.server();
         this.goal = goal;
         this.cloneCheck = new PgCloneCheck(layout);
+        this.walGuard = new PgWalGuard(layout, server);
         this.job = new BackgroundJob<>(() -> {
             try {
                 while (true) {
@@ -92,9 +94,11 @@ final class PgHealth {
         seen.configuration = configuration;
         seen.local = seen.local.withAccessRules(accessRules);
         seen.note = seen.note.isEmpty() ? String.join("; ", found.notes) : seen.note;
+        walGuard.describe(seen);
     }
 
     void cancel() throws InterruptedException {
+        walGuard.cancel();
         job.cancel();
     }
 
@@ -163,6 +167,12 @@ final class PgHealth {
                 driver.role().ensure(session);
                 PgSlots.maintain(session, lead.get());
             }
+            PgVersions.untested(Integer.parseInt(session.row("show server_version_num").getFirst()) / 10_000)
+                    .ifPresent(found.remarks::add);
+            PgChecksums.damage(layout, session).ifPresent(damage -> {
+                found.faults.add(CopyFacts.Fault.DAMAGED_PAGES);
+                found.remarks.add(damage);
+            });
         } catch (IOException e) {
             found.notes.add(e.getMessage());
         }
@@ -186,6 +196,7 @@ final class PgHealth {
             found.faults.add(CopyFacts.Fault.CERTIFICATE_REJECTED);
             found.remarks.add(why);
         });
+        driver.divergedWal.remark().ifPresent(found.remarks::add);
         var volumes = driver.data().volumes();
         volumes.restoreMarks();
         found.trouble = volumes.markNew().orElse("");

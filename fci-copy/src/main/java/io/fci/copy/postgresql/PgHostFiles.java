@@ -22,15 +22,19 @@ final class PgHostFiles {
     private final Path kept;
     /// The saved paths, relative to the data directory, one on each line.
     private final Path list;
+    private final UnknownFiles unknown;
 
     PgHostFiles(PgLayout layout) throws IOException {
         this.layout = layout;
         this.kept = layout.scratch().resolve("host-files");
         this.list = layout.home().resolve("host-files.list");
+        this.unknown = new UnknownFiles(layout);
     }
 
-    /// Leaves the data directory as it is.
-    void save() throws IOException, InterruptedException {
+    /// Leaves the data directory as it is, except for [UnknownFiles] that cannot be linked.
+    ///
+    /// @param erased whether the rebuild erases this data, instead of setting it aside
+    void save(boolean erased) throws IOException, InterruptedException {
         var data = layout.data();
         if (PgData.list(data).isEmpty()) {
             return;
@@ -47,6 +51,9 @@ final class PgHostFiles {
         // A clone skips links, and a rewind deletes them.
         PgData.list(data).stream().filter(file -> Files.isSymbolicLink(file) && Files.isRegularFile(file))
                 .forEach(paths::add);
+        if (erased) {
+            unknown.save(paths);
+        }
         var saved = new LinkedHashSet<>(names());
         for (var path : paths) {
             if (path.startsWith(data) && !path.equals(data) && Files.exists(path, LinkOption.NOFOLLOW_LINKS)
@@ -66,13 +73,19 @@ final class PgHostFiles {
 
     /// A rewind would write into the saved files.
     void removeFrom(Path directory) throws IOException {
+        unknown.removeFrom(directory);
+        removeSaved(directory);
+    }
+
+    private void removeSaved(Path directory) throws IOException {
         for (var name : names()) {
             PgData.deleteTree(directory.resolve(name));
         }
     }
 
     void restoreInto(Path directory) throws IOException {
-        removeFrom(directory);
+        unknown.restoreInto(directory);
+        removeSaved(directory);
         for (var name : names()) {
             link(kept.resolve(name), directory.resolve(name));
         }
@@ -82,9 +95,10 @@ final class PgHostFiles {
     void forget() throws IOException {
         DurableFile.delete(list);
         PgData.deleteTree(kept);
+        unknown.forget();
     }
 
-    private static void link(Path from, Path to) throws IOException {
+    static void link(Path from, Path to) throws IOException {
         if (!Files.isSymbolicLink(from) && !Files.isReadable(from)) {
             System.err.println("fci-copy: cannot read " + from + ", so the rebuild does not keep it");
             return;

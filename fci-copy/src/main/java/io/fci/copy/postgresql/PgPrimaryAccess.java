@@ -1,5 +1,6 @@
 package io.fci.copy.postgresql;
 
+import io.fci.copy.driver.ToolRun;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyPosition;
 import java.io.BufferedInputStream;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /// How a copy reaches the primary that it follows. The password is in a file, never in a command or a setting.
@@ -66,6 +68,11 @@ record PgPrimaryAccess(PgLayout layout, CopyGoal.Follow primary, String node) {
         return answer.substring("primary".length()).strip();
     }
 
+    /// See [PgData#systemIdentifier].
+    String systemIdentifier() throws IOException, InterruptedException {
+        return ask("encode(pg_read_binary_file('global/pg_control', 0, 8, false), 'hex')", PgLayout.TOOL_TIMEOUT);
+    }
+
     /// Where the earlier timelines end.
     List<CopyPosition> history() throws IOException, InterruptedException {
         return PgTimelines.ancestors(ask(historyColumn(), PgLayout.TOOL_TIMEOUT));
@@ -78,6 +85,22 @@ record PgPrimaryAccess(PgLayout layout, CopyGoal.Follow primary, String node) {
     /// As a WAL sender, which needs no free connection: commits that wait for this copy may hold them all.
     String run(String sql, Duration timeout) throws IOException, InterruptedException {
         return psql(asSender(), sql, timeout);
+    }
+
+    /// Runs a replication command without a time limit, and throws any error other than that of this SQLSTATE. `psql`
+    /// exits with 1 also after a backup that has succeeded, because it expects no rows after the data.
+    boolean failsWith(String code, String command) throws IOException, InterruptedException {
+        var run = ToolRun.of(layout.command("psql", List.of("--no-psqlrc", "--no-password", "--output=/dev/null",
+                "--set=VERBOSITY=sqlstate", "--dbname", asSender(), "--command", command)), Map.of("LC_ALL", "C"),
+                PgPrimary.UNBOUNDED);
+        if (run.errors().lines().anyMatch(line -> line.endsWith(" " + code))) {
+            return true;
+        }
+        // The classes 00 and 01 are notices and warnings.
+        if (run.status() != 1 || !run.errors().lines().allMatch(line -> line.matches(".* 0[01][0-9A-Z]{3}"))) {
+            run.require();
+        }
+        return false;
     }
 
     /// Copies a file of the server's data directory. The result is shorter if the file is missing or vanishes.
@@ -98,6 +121,16 @@ record PgPrimaryAccess(PgLayout layout, CopyGoal.Follow primary, String node) {
 
     private String asSender() {
         return forTools() + " replication=database";
+    }
+
+    /// Fails if a WAL receiver would get no connection.
+    void requireStreamingConnection() throws IOException, InterruptedException {
+        psql(forTools() + " replication=true", "IDENTIFY_SYSTEM", PgLayout.TOOL_TIMEOUT);
+    }
+
+    /// The same access to the copy on another host.
+    PgPrimaryAccess at(String host) {
+        return new PgPrimaryAccess(layout, new CopyGoal.Follow(host, primary.port(), 0, 0, CopyPosition.UNKNOWN), node);
     }
 
     /// Fails if `pg_rewind` would get no connection.

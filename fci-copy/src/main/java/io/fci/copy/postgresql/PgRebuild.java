@@ -8,6 +8,7 @@ import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.PostgresGoal;
 import io.fci.core.state.CopyReport;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Optional;
 
 /// Rewinds or clones a copy from one primary. Nothing is touched until that primary has answered, and the copy gets its
@@ -17,6 +18,8 @@ final class PgRebuild implements PgStage {
     private static final long MIN_RETRY_MILLIS = 1_000;
     private static final long MAX_RETRY_MILLIS = 60_000;
     private static final long STALL_MILLIS = 30_000;
+    /// After this, a clone that still waits has the primary verified again, because it may have been repaired.
+    private static final long DAMAGE_MILLIS = 600_000;
     private static final int MAX_UNREADABLE_ATTEMPTS = 3;
     /// Fails if the primary has a file that neither a rewind nor a clone could read, in the directories that match.
     private static final String READ_FILES = """
@@ -44,6 +47,9 @@ final class PgRebuild implements PgStage {
     private volatile Optional<PgClone> clone = Optional.empty();
     /// Whether commits cannot do without this copy.
     private volatile boolean needed;
+    /// Whether the primary has pages with a wrong checksum.
+    private volatile boolean damaged;
+    private long damagedSince;
     private int unreadableAttempts;
     private long retryAt;
     private long retryMillis = MIN_RETRY_MILLIS;
@@ -76,7 +82,9 @@ final class PgRebuild implements PgStage {
             return driver.enter(driver::open);
         }
         needed = goal.needed();
+        damagedSince = damaged ? damagedSince : now;
         if (job.isEmpty() && now >= retryAt) {
+            damaged &= now - damagedSince < DAMAGE_MILLIS;
             began = false;
             job = Optional.of(new BackgroundJob<>(() -> rebuild(goal.postgres()), driver.wake));
         }
@@ -92,7 +100,7 @@ final class PgRebuild implements PgStage {
         try {
             done.get().result();
         } catch (IOException e) {
-            failed(e.getMessage(), now);
+            failed((damaged ? "the primary has pages with a wrong checksum; " : "") + e.getMessage(), now);
             return 0;
         }
         var id = CopyObservation.randomId();
@@ -130,26 +138,58 @@ final class PgRebuild implements PgStage {
         }
         replacement.clearWork();
         var hostFiles = new PgHostFiles(layout);
-        hostFiles.save();
+        hostFiles.save(driver.data().mayErase());
         driver.archive().beforeRebuild();
+        if (driver.data().mayErase()) {
+            driver.divergedWal.save(driver.data().id().orElse("rebuilt"), access.history(), primary.term(), diverged);
+        } else {
+            driver.archive().beforeSettingAside(access);
+        }
+        // The stale copy may have the primary's damaged pages intact.
+        boolean setsAside = damaged && driver.data().id().isPresent();
         if (rewinds) {
             rewind(source, replacement, hostFiles);
         } else {
-            var next = new PgClone(driver, access, source, replacement);
-            boolean erases = next.requireRoom(readable);
-            began = true;
-            if (erases) {
-                replacement.erase();
-            }
-            clone = Optional.of(next);
-            next.run(settings.cloneRateBytes());
+            clone(new PgClone(driver, access, source, replacement), readable && !setsAside, settings.cloneRateBytes());
         }
         new SlotTransfer(access, replacement.work, () -> needed).fetch(settings.slots());
         ArchiveLedger.endTerm(replacement.work);
         hostFiles.restoreInto(replacement.work);
+        if (setsAside) {
+            driver.data().disown();
+        }
         replacement.install();
         hostFiles.forget();
         return true;
+    }
+
+    private void clone(PgClone next, boolean mayErase, long rateBytes) throws IOException, InterruptedException {
+        boolean erases = next.requireRoom(mayErase);
+        if (erases) {
+            requireIntactPages(rateBytes);
+        }
+        began = true;
+        if (erases) {
+            next.replacement().erase();
+        }
+        clone = Optional.of(next);
+        try {
+            next.run(rateBytes, !damaged);
+        } catch (IOException e) {
+            // The tool removes its files after other failures.
+            if (Files.exists(next.replacement().work.resolve("global/pg_control"))) {
+                requireIntactPages(rateBytes);
+            }
+            throw e;
+        }
+        PgChecksums.recordClone(driver.layout, damaged);
+    }
+
+    private void requireIntactPages(long rateBytes) throws IOException, InterruptedException {
+        if (!damaged && PgChecksums.areDamaged(access, rateBytes)) {
+            damaged = true;
+            throw new IOException("the next clone copies them as they are, and keeps the data that is here");
+        }
     }
 
     /// An unreadable file outside the server's own directories may be behind a link, which only a clone skips.

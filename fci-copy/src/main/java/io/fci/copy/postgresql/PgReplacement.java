@@ -102,6 +102,7 @@ final class PgReplacement {
         var paths = new ArrayList<Path>();
         if (!holdsOtherData()) {
             paths.addAll(layout.entries());
+            paths.removeAll(UnknownFiles.entries(layout));
             for (var volume : allVolumes()) {
                 paths.addAll(marks.isMarked(volume) ? volume.entries() : List.of());
             }

@@ -69,8 +69,7 @@ final class PgReuse implements PgStage {
         PgChecks.requireVolumes(layout);
         var access = driver.access(primary);
         var forks = access.history();
-        var lineage = access.ask("encode(pg_read_binary_file('global/pg_control', 0, 8, false), 'hex')",
-                PgLayout.TOOL_TIMEOUT);
+        var lineage = access.systemIdentifier();
         var end = own.get().end();
         if (!new FormerData(lineage, new CopyPosition(primary.term(), 0), forks).contains(own.get())) {
             return false;

@@ -16,6 +16,19 @@ import javax.crypto.spec.SecretKeySpec;
 /// The role with which the copies connect to the primary. It is no superuser.
 final class PgRole {
     private static final String NAME = PgPrimaryAccess.ROLE;
+    /// Those that `pg_rewind` calls.
+    private static final List<String> FUNCTIONS = List.of("pg_ls_dir(text, boolean, boolean)",
+            "pg_stat_file(text, boolean)", "pg_read_binary_file(text)",
+            "pg_read_binary_file(text, bigint, bigint, boolean)");
+    private static final String STATE = """
+            select rolpassword, rolcanlogin and rolreplication and rolinherit and rolconnlimit = -1
+                and coalesce(rolvaliduntil, 'infinity') = 'infinity'
+                and not exists (select from pg_db_role_setting where setrole = r.oid
+                    and setdatabase in (0, (select oid from pg_database where datname = 'postgres')))
+                and pg_has_role(r.oid, 'pg_checkpoint', 'usage') and pg_has_role(r.oid, 'pg_read_all_stats', 'usage')
+                and has_database_privilege(r.oid, 'postgres', 'connect')
+                and (select bool_and(has_function_privilege(r.oid, name, 'execute')) from unnest(array['%s']) name)
+            from pg_authid r where rolname = '%s'""".formatted(String.join("', '", FUNCTIONS), NAME);
 
     private final String verifier;
 
@@ -41,18 +54,27 @@ final class PgRole {
         return mac.doFinal(message);
     }
 
-    /// Creates or repairs the role on a primary.
+    /// Creates the role on a primary, or repairs whatever would prevent its next login, clone or rewind. Open
+    /// connections would hide that until a failover.
     void ensure(PgSession session) throws IOException {
-        var rows = session.query(
-                "select rolpassword, rolcanlogin and rolreplication from pg_authid where rolname = '" + NAME + "'");
-        if (!rows.equals(List.of(List.of(verifier, "t")))) {
-            // The functions are those that pg_rewind calls.
-            session.query((rows.isEmpty() ? "create" : "alter") + " role " + NAME + " login replication password '"
-                    + verifier + "';"
-                    + " grant pg_checkpoint, pg_read_all_stats to " + NAME + "; grant connect on database postgres to "
-                    + NAME + ";"
-                    + " grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),"
-                    + " pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) to " + NAME);
+        var rows = session.query(STATE);
+        if (rows.equals(List.of(List.of(verifier, "t")))) {
+            return;
         }
+        if (!rows.isEmpty()) {
+            System.err.println("fci-copy: repairing the role " + NAME);
+        }
+        // From version 16, each membership has its own option.
+        var inherit = session.row("select current_setting('server_version_num')::int >= 160000").contains("t")
+                ? " with inherit true"
+                : "";
+        session.query("""
+                %2$s role %1$s login replication inherit connection limit -1 valid until 'infinity' password '%3$s';
+                alter role %1$s reset all;
+                alter role %1$s in database postgres reset all;
+                grant pg_checkpoint, pg_read_all_stats to %1$s%4$s;
+                grant connect on database postgres to %1$s;
+                grant execute on function %5$s to %1$s""".formatted(NAME, rows.isEmpty() ? "create" : "alter", verifier,
+                inherit, String.join(", ", FUNCTIONS)));
     }
 }

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /// The primary's replication slots: one for each other copy, which keeps its WAL up to the limit.
@@ -27,6 +28,27 @@ final class PgSlots {
                         + PgPrimaryAccess.SLOT_PREFIX
                         + "') and not active and (wal_status = 'lost' or slot_name <> all (" + names(lead) + "))");
         create(session, lead);
+    }
+
+    /// Moves the slots that retain too much WAL to the present position. A slot is left alone if commits or logical
+    /// senders wait for it, or if the server needs the same WAL for its last checkpoint.
+    ///
+    /// @param maxBytes for a standby that is not connected
+    /// @param maxStreamingBytes for one that is
+    /// @return their names
+    static List<String> release(PgSession session, long maxBytes, long maxStreamingBytes) throws IOException {
+        var excessive = """
+                 from pg_replication_slots, pg_control_checkpoint(), pg_control_init()
+                where starts_with(slot_name, '%s') and not temporary and not pg_is_in_recovery()
+                and redo_lsn - restart_lsn > bytes_per_wal_segment
+                and pg_current_wal_lsn() - restart_lsn > case when active then %d else %d end
+                and not exists (select from pg_stat_replication where pid = active_pid and sync_state = 'sync')
+                and slot_name <> all (string_to_array(
+                    coalesce(current_setting('synchronized_standby_slots', true), ''), ','))"""
+                .formatted(PgPrimaryAccess.SLOT_PREFIX, maxStreamingBytes, maxBytes);
+        session.query("select pg_terminate_backend(active_pid, 1000)" + excessive + " and active");
+        return session.query("select slot_name, pg_replication_slot_advance(slot_name, pg_current_wal_flush_lsn())"
+                + excessive + " and not active").stream().map(List::getFirst).toList();
     }
 
     private static String names(CopyGoal.Lead lead) {

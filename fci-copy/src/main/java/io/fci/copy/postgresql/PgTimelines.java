@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The history files of a copy. Its timeline is the group's term, so that no two promotions take the same number; empty
 /// files make the server skip the numbers in between.
@@ -50,6 +51,24 @@ record PgTimelines(Path wal) {
 
     List<CopyPosition> ancestorsOf(long timeline) throws IOException {
         return ancestors(DurableFile.read(file(timeline)));
+    }
+
+    /// Where this copy's history leaves that of a primary. The offset is the largest one if it never does.
+    ///
+    /// @param forks of the primary's timeline
+    CopyPosition divergence(List<CopyPosition> forks, long timeline) throws IOException {
+        long newest = target();
+        var ours = Stream.concat(ancestorsOf(newest).stream(), Stream.of(new CopyPosition(newest, Long.MAX_VALUE)))
+                .toList();
+        var theirs = Stream.concat(forks.stream(), Stream.of(new CopyPosition(timeline, Long.MAX_VALUE))).toList();
+        var common = new CopyPosition(ours.getFirst().term(), 0);
+        for (int i = 0; i < Math.min(ours.size(), theirs.size()) && ours.get(i).term() == theirs.get(i).term(); i++) {
+            common = new CopyPosition(ours.get(i).term(), Math.min(ours.get(i).offset(), theirs.get(i).offset()));
+            if (!ours.get(i).equals(theirs.get(i))) {
+                break;
+            }
+        }
+        return common;
     }
 
     private Path file(long timeline) {

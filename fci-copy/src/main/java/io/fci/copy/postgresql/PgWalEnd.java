@@ -7,6 +7,7 @@ import io.fci.core.state.FormerData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -74,6 +75,11 @@ final class PgWalEnd {
     static Optional<FormerData> formerData(PgLayout layout, boolean unmarked) throws IOException, InterruptedException {
         var data = layout.data();
         boolean marked = Files.exists(data.resolve(PgData.ID_FILE));
+        if (marked && Files.exists(data.resolve("base")) && !Files.exists(data.resolve("global/pg_control"))
+                && !PgData.isUnverified(data)) {
+            // A damaged copy may still have the newest rows.
+            return Optional.of(new FormerData("", CopyPosition.UNKNOWN, List.of()));
+        }
         if (!(marked || unmarked) || !Files.exists(data.resolve("global/pg_control"))
                 || PgData.isUnverified(data)) {
             return Optional.empty();

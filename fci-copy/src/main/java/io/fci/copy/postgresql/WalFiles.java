@@ -75,7 +75,28 @@ record WalFiles(Path directory, long segmentBytes) {
     }
 
     boolean isComplete(Segment segment) {
-        return Files.exists(ready(segment)) || Files.exists(done(segment));
+        var done = done(segment).toFile();
+        return Files.exists(ready(segment)) || (done.exists() && done.length() == 0);
+    }
+
+    /// Keeps a promotion from renaming the last segment to `.partial`, which no restore reads. Before that rename, the
+    /// server would wait for its WAL summarizer, which sleeps for up to 30 s and runs only in a hot standby. Turning
+    /// the summarizer off instead would leave it without the segment, and it would then retain all later WAL.
+    ///
+    /// The server checks only that a status file exists. The content tells FCI that the segment is not complete.
+    void preventPartialSegment() throws IOException {
+        long endedTimeline = 0;
+        for (var segment : segmentsIn(directory)) {
+            if (segment.timeline() == endedTimeline || isComplete(segment)) {
+                continue;
+            }
+            if (isWritten(segment)) {
+                Files.writeString(done(segment), "unfinished\n");
+            } else {
+                // The rest are recycled files, of which there may be thousands.
+                endedTimeline = segment.timeline();
+            }
+        }
     }
 
     /// A recycled file has a new name and old pages.

@@ -32,7 +32,7 @@ public final class PostgresWire {
                 .putIfSet("defers", goal.defersSettings()).putIfSet("lowers", goal.lowersLimits())
                 .putIfSet("loses", goal.losesCommits())
                 .putIfSet("reuses", goal.reusesData()).putIfSet("was_member", goal.wasMember())
-                .putAll("member_node", goal.members())
+                .putAll("member_node", goal.members()).putAll("standby_address", goal.standbys())
                 .putAll("address", goal.address().isEmpty() ? List.of() : List.of(goal.address()));
     }
 
@@ -48,6 +48,6 @@ public final class PostgresWire {
                 in.optionalNumber("generation").orElse(0),
                 in.flag("defers"), in.flag("lowers"), in.flag("loses"), in.flag("reuses"), in.flag("was_member"),
                 in.all("member_node"),
-                in.text("address"));
+                in.text("address"), in.all("standby_address"));
     }
 }

@@ -8,6 +8,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,5 +50,22 @@ class ArchiveSpoolTest {
     private static void writeHeader(Path file, long number) throws IOException {
         Files.write(file,
                 ByteBuffer.allocate(16).order(ByteOrder.nativeOrder()).putLong(8, number * SEGMENT_BYTES).array());
+    }
+
+    @Test
+    void theLastSegmentOfAnAbortedPromotionIsNotWhole(@TempDir Path volume) throws IOException {
+        var layout = new PgLayout(volume.resolve("main"), volume, volume, 4 * SEGMENT_BYTES);
+        Files.createDirectories(layout.wal().resolve("archive_status"));
+        var wal = new WalFiles(layout.wal(), SEGMENT_BYTES);
+        var last = new WalFiles.Segment(1, 5);
+        var recycled = new WalFiles.Segment(1, 6);
+        writeHeader(wal.file(last), 5);
+        writeHeader(wal.file(recycled), 2);
+
+        wal.preventPartialSegment();
+
+        assertThat(wal.done(last)).exists();
+        assertThat(wal.done(recycled)).doesNotExist();
+        assertThat(new ArchiveSpool(layout, wal).candidates(wal.history(1))).isEmpty();
     }
 }

@@ -12,12 +12,13 @@ import io.fci.core.state.CopyFacts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A backup from before a change of the primary can be restored up to the present.
 @ServerTest
@@ -156,13 +157,15 @@ class PgArchiveTest {
         n1.crash();
         n3.seal();
         group.promote(n2, n3);
-        var partial = "%08X.*\\.partial".formatted(group.term() - 1);
-        var file = PgData.list(PgGroup.layout(n2).wal()).stream()
-                .filter(each -> each.getFileName().toString().matches(partial)).findFirst().orElseThrow();
+        var wal = WalFiles.of(PgGroup.layout(n3));
+        var last = new WalFiles.Segment(group.term() - 1, group.primaryStatus().fork().offset() / wal.segmentBytes());
+        var partial = wal.name(last) + ".partial";
         n2.crash();
-        // Its archiver usually gets this far.
-        Files.copy(file, archive.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+        // A server still writes such a file if it receives a new segment during its promotion.
+        Files.copy(wal.file(last), archive.resolve(partial));
         group.promote(n3);
+        Files.copy(wal.file(last), wal.directory().resolve(partial));
+        Files.createFile(wal.directory().resolve("archive_status/" + partial + ".ready"));
         assertRestoreHasEveryRow();
     }
 
@@ -189,6 +192,54 @@ class PgArchiveTest {
         group.commit();
         // The command that n1 has left behind archives one segment, which is then refused as a duplicate.
         Files.delete(hang);
+        assertRestoreHasEveryRow();
+    }
+
+    /// Leaves the data as a deleted group does: its files name another owner than that of the next group.
+    private static void disown(TestCopy copy) throws Exception {
+        copy.crash();
+        Installation.run("env", "--chdir", PgGroup.layout(copy).data(), "sed", "-i", "-E",
+                "1s/[0-9a-f-]{36}/former/", PgData.ID_FILE, ArchiveLedger.FILE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewGroupArchivesWhatTheFormerOneHasLeft(boolean ranOutside) throws Exception {
+        start(true, n2);
+        writeBacklog();
+        n1.crash();
+        group.promote(n2);
+        group.commit();
+        Await.until("the ledger has the term", () -> DurableFile
+                .read(PgGroup.layout(n2).data().resolve(ArchiveLedger.FILE)).contains("led n2"));
+        n2.stop();
+        disown(n2);
+        if (ranOutside) {
+            Files.delete(PgGroup.layout(n2).data().resolve("standby.signal"));
+        }
+        Files.delete(hang);
+
+        n2.start().adopt();
+        group.promote(n2);
+
+        assertRestoreHasEveryRow();
+    }
+
+    @Test
+    void aNewGroupFetchesWhatOnlyTheDataThatItSetsAsideHas() throws Exception {
+        start(true);
+        writeBacklog();
+        group.attach(n2.start());
+        group.changeSet(n2);
+        Await.until("n2 has a ledger", () -> Files.exists(PgGroup.layout(n2).data().resolve(ArchiveLedger.FILE)));
+        disown(n1);
+        disown(n2);
+        Files.delete(hang);
+
+        n2.start().adopt();
+        group.promote(n2);
+        group.attach(n1.start());
+
         assertRestoreHasEveryRow();
     }
 

@@ -7,6 +7,7 @@ import static io.fci.copy.testing.DiskStep.Operation.SYNC;
 import static io.fci.copy.testing.Installation.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.copy.testing.Await;
 import io.fci.copy.testing.CrashImages;
 import io.fci.copy.testing.DiskStep;
 import io.fci.copy.testing.ServerTest;
@@ -84,12 +85,10 @@ class PgCrashTest {
         var ballast = layout(n1).data().resolve(group.sql(n1, "select pg_relation_filepath('public.rows')"))
                 .resolveSibling("pgsql_tmp_ballast");
         run("truncate", "--size", layout(n2).freeBytes() / 4 * 3, ballast);
-        group.sql(n1, "checkpoint");
-        var lastCheckpoint = group.sql(n1, "select checkpoint_lsn from pg_control_checkpoint()");
         var images = CrashImages.record(n2, TRANSIENT, () -> {
             n2.orderDiscarding(oldId, group.follow());
-            // From the checkpoint of pg_basebackup on, the steps are those of any clone.
-            group.awaitTrue(n1, "checkpoint_lsn > '" + lastCheckpoint + "' from pg_control_checkpoint()");
+            // From the first file of pg_basebackup on, the steps are those of any clone.
+            Await.until("the clone has begun", () -> Files.exists(layout(n2).home().resolve("rebuild/backup_label")));
         });
         assertThat(images.steps()).anyMatch(step -> step.is(DELETE, "main.fci/rebuild"));
         images.forEach(() -> repeatRebuild(n2, oldId, oldRows, () -> discard(n2, oldId)));
@@ -110,8 +109,14 @@ class PgCrashTest {
         var images = CrashImages.record(n1, TRANSIENT, () -> group.attach(n1));
         assertSyncedBy("pg_rewind", images);
         assertThat(images.steps()).extracting(DiskStep::program).doesNotContain("pg_basebackup");
+        var saved = n1.directory.resolve("saved");
+        run("cp", "-aT", new DivergedWal(layout(n1)).sets().getFirst(), saved);
         assertThat(n1.dataId()).isNotEqualTo(oldId);
-        images.forEach(() -> repeatRebuild(n1, oldId, oldRows, () -> group.attach(n1)));
+        images.forEach(() -> {
+            repeatRebuild(n1, oldId, oldRows, () -> group.attach(n1));
+            assertThat(PgData.list(layout(n1).home().resolve("diverged"))).singleElement()
+                    .satisfies(set -> assertThat(run("diff", "-r", saved, set)).isEmpty());
+        });
     }
 
     /// An ID stands for the whole old data or the whole new data.
@@ -127,7 +132,8 @@ class PgCrashTest {
         assertThat(copy.dataId()).isNotEqualTo(oldId);
         group.assertExactlyAcknowledgedRows(copy);
         assertThat(dataSetAside(copy)).isEmpty();
-        assertThat(PgData.list(layout(copy).home())).as("leftovers").noneMatch(Files::isDirectory);
+        assertThat(PgData.list(layout(copy).home())).as("leftovers")
+                .noneMatch(entry -> Files.isDirectory(entry) && !entry.endsWith("diverged"));
     }
 
     @Test

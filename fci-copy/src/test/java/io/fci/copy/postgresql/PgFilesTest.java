@@ -130,6 +130,21 @@ class PgFilesTest {
     }
 
     @Test
+    void twoHistoriesDivergeWhereTheFirstLeavesTheirCommonTimeline() throws IOException {
+        history(FORK);
+        segment(2, FORK, 1);
+        var timelines = new PgTimelines(parent);
+        var fork = new CopyPosition(1, 3 * SEGMENT_BYTES + FORK);
+        var later = new CopyPosition(2, 5 * SEGMENT_BYTES);
+
+        assertThat(timelines.divergence(List.of(fork), 2)).isEqualTo(new CopyPosition(2, Long.MAX_VALUE));
+        assertThat(timelines.divergence(List.of(fork, later), 4)).isEqualTo(later);
+        assertThat(timelines.divergence(List.of(fork), 3)).as("a sibling").isEqualTo(fork);
+        assertThat(timelines.divergence(List.of(new CopyPosition(1, 100)), 2)).as("another timeline 2")
+                .isEqualTo(new CopyPosition(1, 100));
+    }
+
+    @Test
     void anAbandonedTimelineIsNoRecoveryTarget() throws IOException {
         var timelines = new PgTimelines(parent);
         var old = segment(1, FORK, 1);
@@ -197,5 +212,17 @@ class PgFilesTest {
             assertThat(VolumeList.parse(text.substring(0, at) + "%0" + text.substring(at)).mounts()).hasSizeLessThan(2);
             assertThat(SlotFile.parse(new byte[8 * at])).isEmpty();
         }
+    }
+
+    @Test
+    void onlyATestedMajorVersionPasses() throws Exception {
+        var program = parent.resolve("postgres");
+        var layout = new PgLayout(parent.resolve("main"), parent, parent, 0);
+        Files.writeString(program, "#!/bin/sh\necho 'postgres (PostgreSQL) 18.6'\n").toFile().setExecutable(true);
+        PgVersions.requireTested(layout);
+
+        Files.writeString(program, "#!/bin/sh\necho 'postgres (PostgreSQL) 99beta1'\n");
+        assertThatThrownBy(() -> PgVersions.requireTested(layout)).hasMessageContainingAll("PostgreSQL 99",
+                "allow_untested_version");
     }
 }

@@ -159,6 +159,16 @@ final class PgGroup extends CopyGroup {
         return commit;
     }
 
+    /// A standby that starts during this transaction admits no client.
+    PgSession openSavepoints() throws IOException {
+        var session = connect(primary());
+        session.query("create table public.batch (i int)");
+        session.query("begin; do $$ begin for i in 1..100 loop begin insert into public.batch values (i);"
+                + " exception when others then null; end; end loop; end $$");
+        sql(primary(), "checkpoint");
+        return session;
+    }
+
     List<String> acknowledgedRows() {
         return List.copyOf(acknowledged);
     }

@@ -11,7 +11,6 @@ import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,16 +26,6 @@ class PgRecoveryStepsTest {
     private final TestCopy n1 = group.addCopy();
     private final TestCopy n2 = group.addCopy();
 
-    /// A standby that starts during this transaction admits no client.
-    private PgSession openSavepoints() throws IOException {
-        var session = group.connect(n1);
-        session.query("create table public.batch (i int)");
-        session.query("begin; do $$ begin for i in 1..100 loop begin insert into public.batch values (i);"
-                + " exception when others then null; end; end loop; end $$");
-        group.sql(n1, "checkpoint");
-        return session;
-    }
-
     private static void awaitClosed(TestCopy copy) throws Exception {
         copy.await("admits no client", status -> status.details().facts().has(CopyFacts.Fault.ADMITS_NO_CLIENTS));
     }
@@ -45,7 +34,7 @@ class PgRecoveryStepsTest {
     void aStandbyThatAdmitsNoClientFollowsUnderItsId() throws Exception {
         group.start(n1, n2);
         var id = n2.dataId();
-        try (var batch = openSavepoints()) {
+        try (var batch = group.openSavepoints()) {
             group.awaitCaughtUp(n2);
             n2.stop();
             n2.start().order(group.follow());
@@ -63,7 +52,7 @@ class PgRecoveryStepsTest {
     @Test
     void aCloneThatAdmitsNoClientGetsItsId() throws Exception {
         group.start(n1);
-        try (var _ = openSavepoints()) {
+        try (var _ = group.openSavepoints()) {
             n2.start().order(group.follow());
             awaitClosed(n2);
             group.changeSet(n2);

@@ -11,12 +11,14 @@ import io.fci.copy.wire.CopyWire;
 import io.fci.copy.wire.LayoutFacts;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.CopyFacts;
+import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -132,6 +134,63 @@ class PgUserDataTest {
         assertThat(n1.statuses()).as("it was cloned").anyMatch(status -> status.phase() == (clones
                 ? CopyReport.Phase.CLONING
                 : CopyReport.Phase.REWINDING));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRebuildKeepsTheDivergedWalAndUnknownFiles(boolean clones) throws Exception {
+        group.start(n1, n2);
+        var id = n1.dataId();
+        n2.seal();
+        group.sql(n1, "select pg_logical_emit_message(true, 'unsent', '')");
+        group.failOverAndDiverge(n2);
+        var data = PgGroup.layout(n1).data();
+        var carried = List.of("pg_dump.sql", "exports/2027/orders.csv", "pg_wal/notes", "two\nlines");
+        for (var name : Stream.concat(carried.stream(), Stream.of("private", "keys")).toList()) {
+            Files.createDirectories(data.resolve(name).getParent());
+            Files.writeString(data.resolve(name), "mine");
+        }
+        Files.setPosixFilePermissions(data.resolve("private"), Set.of());
+        Installation.giveToUser(data);
+        Files.writeString(PgGroup.layout(n2).data().resolve("keys"), "theirs");
+
+        n1.start().orderDiscarding(clones ? id : "", group.follow());
+        n1.awaitIdOtherThan(id);
+
+        assertThat(carried).allSatisfy(name -> assertThat(data.resolve(name)).hasContent("mine"));
+        assertThat(PgData.list(PgGroup.layout(n1).home().resolve("unknown-files")))
+                .map(file -> file.getFileName().toString()).containsExactlyInAnyOrder("private", "keys");
+        assertThat(PgGroup.layout(n1).home().resolve("unknown-files/keys")).hasContent("mine");
+        assertThat(data.resolve("keys")).hasContent("theirs");
+        var set = new DivergedWal(PgGroup.layout(n1)).sets().getFirst();
+        n1.await("names it", status -> status.details().facts().remarks().contains(set.toString()));
+        var first = new WalFiles(set, PgTemplate.SEGMENT_BYTES);
+        assertThat(Installation.attempt(PgTemplate.BIN.resolve("pg_waldump"), "--rmgr=LogicalMessage",
+                first.file(first.segmentsIn(set).getFirst())).output()).contains("unsent");
+    }
+
+    @Test
+    void aCloneOfACopyThatIsOnlyBehindSavesNoWal() throws Exception {
+        var n3 = group.addCopy();
+        group.start(n1, n2, n3);
+        var id = n3.dataId();
+        n3.stop();
+        group.changeSet(n2);
+        group.failOverAndDiverge(n2);
+
+        n3.start().orderDiscarding(id, group.follow());
+        n3.awaitIdOtherThan(id);
+
+        assertThat(PgData.list(PgGroup.layout(n3).home())).noneMatch(Files::isDirectory);
+    }
+
+    @Test
+    void aFormerCopyWithoutItsControlFileIsNotTakenForEmpty() throws Exception {
+        group.start(n1);
+        n1.stop();
+        Files.delete(PgGroup.layout(n1).data().resolve("global/pg_control"));
+
+        assertThat(facts(n1, false).former().orElseThrow().end()).isEqualTo(CopyPosition.UNKNOWN);
     }
 
     @Test

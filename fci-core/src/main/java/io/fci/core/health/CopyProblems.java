@@ -75,6 +75,10 @@ final class CopyProblems {
                         "create the slot again and resynchronise its client, or remove it from the group");
                 case SLOT_NOT_READY -> add.accept(ProblemCode.SLOT_NOT_READY,
                         "let the slot's client catch up, or run 'fci rebuild " + group.name() + " " + node + "'");
+                case PRIMARY_LOGIN_FAILS, STANDBY_LOGIN_FAILS -> add.accept(ProblemCode.REPLICATION_LOGIN_FAILS,
+                        "correct the error that 'fci status " + group.name() + "' shows for " + node);
+                case DAMAGED_PAGES -> add.accept(ProblemCode.DAMAGED_PAGES,
+                        "rebuild it from a primary that has these pages intact, or restore a backup");
                 case CERTIFICATE_REJECTED -> {
                     // It is reported as an incomplete copy.
                 }

@@ -90,6 +90,11 @@ public enum ProblemCode {
     /// A standby has other [access rules](postgresql.md#planned-changes) than the primary, so a failover to it would
     /// admit other clients.
     ACCESS_RULES_DIFFER(Severity.WARNING),
+    /// A standby cannot open a new connection to the primary or to another standby, so commits could stop after a
+    /// failover.
+    REPLICATION_LOGIN_FAILS(Severity.WARNING),
+    /// A copy has found or cloned pages with a wrong checksum.
+    DAMAGED_PAGES(Severity.CRITICAL),
     /// A copy runs with other values than the group's [settings](postgresql.md#settings).
     SETTINGS_NOT_APPLIED(Severity.WARNING),
     /// The primary has an unreadable file or no free WAL sender, so a lost copy could not be replaced.

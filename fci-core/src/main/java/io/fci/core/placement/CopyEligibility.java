@@ -39,6 +39,9 @@ public final class CopyEligibility {
                 && isOptionalChange(state, group)) {
             return Optional.of(new Finding(Rule.COPY_STARTING, MessageCode.HAS_UNREADY_SLOT.of(), ""));
         }
+        if (!owns && hasFailingLogins(state, group, node.name()) && isOptionalChange(state, group)) {
+            return Optional.of(new Finding(Rule.COPY_STARTING, MessageCode.HAS_FAILING_LOGINS.of(), ""));
+        }
         var handover = CopyStates.undemoted(state, group).filter(_ -> group.desired() == Group.Desired.ONLINE)
                 .map(former -> new Finding(Rule.COPY_STARTING, MessageCode.AWAITS_DEMOTION.of(former), ""))
                 .or(() -> Switchover.finding(state, group, node.name()))
@@ -67,6 +70,13 @@ public final class CopyEligibility {
             return MessageCode.HAS_UNREADABLE_COPY;
         }
         return CopyStates.isStalled(state, group, node) ? MessageCode.HAS_STALLED_COPY : MessageCode.HAS_FULL_COPY;
+    }
+
+    /// A report does not name the standby that its copy cannot reach, so it counts against all of them.
+    private static boolean hasFailingLogins(State state, Group group, NodeName node) {
+        return CopyStates.hasFault(state, group, node, CopyFacts.Fault.PRIMARY_LOGIN_FAILS)
+                || CopyStates.streamingStandbys(state, group).stream()
+                        .anyMatch(each -> CopyStates.hasFault(state, group, each, CopyFacts.Fault.STANDBY_LOGIN_FAILS));
     }
 
     /// Whether the primary could just as well stay. A slot must not hold up any other change.

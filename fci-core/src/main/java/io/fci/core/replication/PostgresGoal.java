@@ -2,6 +2,7 @@ package io.fci.core.replication;
 
 import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.Copy;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Group;
 import io.fci.core.state.Node;
@@ -12,6 +13,7 @@ import io.fci.core.state.Replicated;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import io.fci.core.status.CopySettings;
+import io.fci.core.status.CopyStates;
 import java.util.List;
 
 /// The part of a [CopyGoal] that only PostgreSQL's driver reads.
@@ -24,13 +26,21 @@ import java.util.List;
 /// @param wasMember the node has had data of this group
 /// @param members the other nodes of the set, if logical slots have to wait for them
 /// @param address of this node, if its certificate is verified
+/// @param standbys the addresses of the other standbys to which this one has to be able to connect
 public record PostgresGoal(PostgresSettings settings, long generation, boolean defersSettings, boolean lowersLimits,
         boolean losesCommits,
-        boolean reusesData, boolean wasMember, List<String> members, String address) {
+        boolean reusesData, boolean wasMember, List<String> members, String address, List<String> standbys) {
     public static final PostgresGoal NONE = forCheck(PostgresSettings.NONE, false, "");
 
     public PostgresGoal {
         members = List.copyOf(members);
+        standbys = List.copyOf(standbys);
+    }
+
+    public PostgresGoal(PostgresSettings settings, long generation, boolean defersSettings, boolean lowersLimits,
+            boolean losesCommits, boolean reusesData, boolean wasMember, List<String> members, String address) {
+        this(settings, generation, defersSettings, lowersLimits, losesCommits, reusesData, wasMember, members, address,
+                List.of());
     }
 
     /// For the check of a definition that is not stored yet.
@@ -54,7 +64,15 @@ public record PostgresGoal(PostgresSettings settings, long generation, boolean d
                 replicated.settings().hasLogicalSlots()
                         ? Sorted.without(replication.members(), self).keySet().stream().map(NodeName::value).toList()
                         : List.of(),
-                replicated.tls().isVerified() ? Node.Addresses.host(state.nodes().get(self).addresses().raft()) : "");
+                replicated.tls().isVerified() ? Node.Addresses.host(state.nodes().get(self).addresses().raft()) : "",
+                owns ? List.of() : otherStandbys(state, group, self));
+    }
+
+    private static List<String> otherStandbys(State state, Group group, NodeName self) {
+        return CopyStates.streamingStandbys(state, group).stream()
+                .filter(node -> !node.equals(self)
+                        && !CopyStates.hasFault(state, group, node, CopyFacts.Fault.ADMITS_NO_CLIENTS))
+                .map(node -> Node.Addresses.host(state.nodes().get(node).addresses().raft())).toList();
     }
 
     /// Whether no promotion has succeeded since an operator accepted a loss, which leaves all other copies kept.

@@ -62,11 +62,21 @@ public record CopyFacts(Optional<FinalPosition.Persistence> persistence, SortedS
         /// New sessions fail, because data files of this copy are missing or cannot be opened.
         DATA_UNREADABLE,
         /// It has acknowledged commits that the primary lacks, so it follows no primary until it is rebuilt.
-        HAS_LOST_COMMITS;
+        HAS_LOST_COMMITS,
+        /// A standby streams over an old connection, but cannot open a new one to the primary.
+        PRIMARY_LOGIN_FAILS,
+        /// A standby could not follow another standby that was promoted.
+        STANDBY_LOGIN_FAILS,
+        /// It has found or cloned pages with a wrong checksum.
+        DAMAGED_PAGES;
 
         /// What the log needs before it can store this fault.
         public Feature needs() {
-            return this == HAS_LOST_COMMITS ? Feature.ACKNOWLEDGED_POSITIONS : Feature.COPY_FACTS;
+            return switch (this) {
+                case HAS_LOST_COMMITS -> Feature.ACKNOWLEDGED_POSITIONS;
+                case PRIMARY_LOGIN_FAILS, STANDBY_LOGIN_FAILS, DAMAGED_PAGES -> Feature.COPY_SELF_TESTS;
+                default -> Feature.COPY_FACTS;
+            };
         }
     }
 

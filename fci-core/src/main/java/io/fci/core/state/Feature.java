@@ -217,7 +217,9 @@ public enum Feature {
     /// disk that turns out to be shared, fails over only after fencing.
     UNCOVERED_RESOURCES(6),
     /// A new group adopts an untested major version of its server only if its definition allows that.
-    TESTED_VERSIONS(6);
+    TESTED_VERSIONS(6),
+    /// Copies report failed logins and damaged pages, and no planned change chooses a standby whose logins fail.
+    COPY_SELF_TESTS(6);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

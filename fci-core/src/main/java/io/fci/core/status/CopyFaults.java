@@ -44,6 +44,9 @@ public final class CopyFaults {
             case SLOT_LOST -> MessageCode.SLOT_LOST;
             case SLOT_NOT_READY -> MessageCode.SLOT_NOT_READY;
             case CERTIFICATE_REJECTED -> MessageCode.CERTIFICATE_REJECTED;
+            case PRIMARY_LOGIN_FAILS -> MessageCode.PRIMARY_LOGIN_FAILS;
+            case STANDBY_LOGIN_FAILS -> MessageCode.STANDBY_LOGIN_FAILS;
+            case DAMAGED_PAGES -> MessageCode.DAMAGED_PAGES;
             case NOT_CLONEABLE -> MessageCode.NOT_CLONEABLE;
             case ADMITS_NO_CLIENTS -> MessageCode.ADMITS_NO_CLIENTS;
         }).of();

@@ -131,6 +131,12 @@ public final class CopyStates {
                 .isPresent();
     }
 
+    /// The standbys that a failover could promote now, and that would have to follow each other then.
+    public static List<NodeName> streamingStandbys(State state, Group group) {
+        return group.replication().copies().keySet().stream().filter(node -> isCurrentStandby(state, group, node)
+                && !isCatchingUp(state, group, node) && state.nodes().get(node).reports()).toList();
+    }
+
     /// Why a member of the set cannot acknowledge commits, as a clause; empty if it should be able to.
     public static Optional<Message> absence(State state, Group group, NodeName node) {
         if (state.node(node).filter(Node::isUp).isEmpty()) {

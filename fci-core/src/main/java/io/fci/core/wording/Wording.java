@@ -169,6 +169,10 @@ public final class Wording {
             case SLOT_LOST -> "a declared replication slot is lost";
             case SLOT_NOT_READY -> "it has no usable copy of a declared replication slot";
             case CERTIFICATE_REJECTED -> "its TLS certificate fails the group's verification";
+            case PRIMARY_LOGIN_FAILS -> "it cannot open a new connection to the primary";
+            case STANDBY_LOGIN_FAILS -> "it cannot connect to another standby, so it could not follow that one";
+            case DAMAGED_PAGES -> "it has pages with a wrong checksum";
+            case HAS_FAILING_LOGINS -> "has a copy whose promotion could leave a standby unable to connect";
             case HAS_UNREADY_SLOT -> "has a copy whose promotion would lose a replication slot";
             case HAS_REJECTED_CERTIFICATE -> "has a copy whose TLS certificate the others would refuse";
             case ROLLING_RESTART -> "a restart of the copies of {0} was requested";

@@ -19,6 +19,8 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// An update of copies has an operation that ends with the rollout.
 class RolloutTest {
@@ -148,6 +150,28 @@ class RolloutTest {
         cluster.crash(ToyCluster.A);
         cluster.runFor(1_000);
         assertThat(cluster.commits()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PRIMARY_LOGIN_FAILS", "STANDBY_LOGIN_FAILS"})
+    void aFailingLoginPreventsAMoveButNoFailover(CopyFacts.Fault fault) {
+        assertThat(PostgresGoal.of(cluster.state, cluster.db(), B, false).standbys()).hasSize(1);
+        List.of(B, C).forEach(node -> cluster.hosts.get(node).copy.faults.add(fault));
+        cluster.runFor(6_000);
+        assertThat(cluster.move(B)).isNotInstanceOf(Outcome.Accepted.class);
+        cluster.crash(ToyCluster.A);
+        cluster.runFor(1_000);
+        assertThat(cluster.commits()).isTrue();
+    }
+
+    @Test
+    void aFailingLoginDoesNotReachTheLogOfTheFormerRelease() {
+        cluster.state = cluster.state.atLevel(5);
+        cluster.hosts.get(B).copy.faults
+                .addAll(List.of(CopyFacts.Fault.PRIMARY_LOGIN_FAILS, CopyFacts.Fault.STRANDED_SLOT));
+        cluster.runFor(6_000);
+        assertThat(cluster.db().replication().copy(B).report().orElseThrow().details().facts().faults())
+                .containsExactly(CopyFacts.Fault.STRANDED_SLOT);
     }
 
     @Test
