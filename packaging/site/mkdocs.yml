@@ -51,6 +51,7 @@ nav:
       - PostgreSQL on plain machines: guide-replicated-postgresql.md
       - Leave Patroni: guide-patroni.md
       - Replicated PostgreSQL: postgresql.md
+      - PostgreSQL access: postgresql-access.md
       - PostgreSQL procedures: postgresql-procedures.md
       - PostgreSQL on shared storage: guide-postgresql.md
       - A container: guide-container.md

@@ -646,7 +646,7 @@ public final class CoreRandom {
                 new Replication.Term(natural(), text(), maybe(this::position), maybe(this::nodeName),
                         maybe(this::finalPosition)),
                 new Replication.Secret(text()), maybe(this::adoption), maybeNatural(),
-                maybe(() -> of(Replication.Restart.values())), maybe(this::position));
+                maybe(() -> of(Replication.Restart.values())), maybe(this::position), flag());
     }
 
     private AdoptionTerms adoption() {

@@ -46,6 +46,7 @@ public final class PgChecks {
         }
         new PgSettingsCheck(layout).requireValid(goal.settings());
         new PgSettingsCheck(layout).requireFeatures(goal.settings());
+        PgAccess.check(layout, source, goal);
         if (running && serves) {
             var refusal = PgTls.refusal(layout, goal.address(), Integer.parseInt(layout.setting("port")));
             refuseIf(refusal.isPresent(), refusal.orElse(""));

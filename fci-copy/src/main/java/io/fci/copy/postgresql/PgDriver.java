@@ -33,6 +33,7 @@ public final class PgDriver implements CopyDriver {
     final PgTimelines timelines;
     final PgSettings settings;
     final DivergedWal divergedWal;
+    private final PgAccess clients;
     private PgStage stage = this::open;
     private Optional<PgData> data = Optional.empty();
     private Optional<PgRole> role = Optional.empty();
@@ -55,6 +56,7 @@ public final class PgDriver implements CopyDriver {
         this.node = node;
         this.seen = seen;
         this.wake = wake;
+        this.clients = new PgAccess(wake);
         this.timelines = new PgTimelines(layout.wal());
         seen.persistence = Optional.of(FinalPosition.Persistence.ALWAYS);
         PgChecks.beforeStart(layout);
@@ -69,6 +71,8 @@ public final class PgDriver implements CopyDriver {
             lastGoal = goal.postgres();
             seen.secrets = CredentialText.valuesIn(lastGoal.settings().parameters());
         }
+        server.ifPresent(running -> clients.follow(lastGoal.access(), settings.current(),
+                running.config.fixed.listenAddresses()));
         var primary = goal.task() instanceof CopyGoal.Follow task
                 ? Optional.of(access(task))
                 : Optional.<PgPrimaryAccess>empty();
@@ -116,6 +120,7 @@ public final class PgDriver implements CopyDriver {
             logins.orElseThrow().exchange(primary, lastGoal.standbys(), seen);
         }
         divergence.ifPresent(PgDivergenceCheck::describe);
+        clients.describe(seen);
         server.ifPresent(running -> settings.describe(seen, running.config));
         if (archive.isPresent()) {
             archive().describe(seen);
@@ -291,6 +296,8 @@ public final class PgDriver implements CopyDriver {
             }
             recordVolumes();
             var config = configure(promotes);
+            clients.beforeStart(Integer.parseInt(layout.setting("port")), goal.postgres().access(), settings.current(),
+                    config.fixed.listenAddresses());
             archive().beforeStart();
             server = Optional.of(new PgServer(layout, goal, config, managed, wake));
             archive().start(server());

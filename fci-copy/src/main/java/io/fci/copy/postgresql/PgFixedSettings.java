@@ -1,5 +1,6 @@
 package io.fci.copy.postgresql;
 
+import io.fci.core.state.PostgresSettings;
 import io.fci.core.state.Replicated;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -38,12 +39,14 @@ final class PgFixedSettings {
     private final List<String> raised = new ArrayList<>();
     /// What the user's settings call for now.
     private volatile Map<String, String> wanted;
+    private volatile String listenAddresses;
 
     /// @param promotesFrom the timeline of a server that is to recover without clients and then promote itself. Only
     ///        such a server may have lower limits than its last primary
     PgFixedSettings(PgLayout layout, OptionalLong promotesFrom) throws IOException, InterruptedException {
         this.layout = layout;
         this.wanted = derive();
+        this.listenAddresses = readListenAddresses();
         FIXED.stream().map(each -> each.split("=", 2)).forEach(parts -> values.put(parts[0], parts[1]));
         values.putAll(wanted);
         var control = layout.control();
@@ -88,6 +91,16 @@ final class PgFixedSettings {
     /// The user's settings have changed.
     void refresh() throws IOException, InterruptedException {
         wanted = derive();
+        listenAddresses = readListenAddresses();
+    }
+
+    private String readListenAddresses() throws IOException, InterruptedException {
+        return layout.withOverlay(layout.config()).setting(PostgresSettings.LISTEN_ADDRESSES);
+    }
+
+    /// The value in the host's files, which [PgAccess] enforces in place of the server.
+    String listenAddresses() {
+        return listenAddresses;
     }
 
     Map<String, String> values() {

@@ -4,8 +4,10 @@ import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.driver.CopyFailure;
 import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
+import io.fci.core.replication.PostgresAccess;
 import io.fci.core.replication.PostgresGoal;
 import io.fci.core.state.CopyFacts;
+import io.fci.core.state.PostgresSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -208,7 +210,10 @@ final class PgHealth {
     private void maintainConfiguration(PgSession session, Findings found) throws IOException, InterruptedException {
         server.reloadRules();
         server.config.user.read(session);
-        var overridden = server.config.overridden();
+        var overridden = new ArrayList<>(server.config.overridden());
+        if (goal.access().scope() == PostgresAccess.Scope.CONFIGURED) {
+            overridden.remove(PostgresSettings.LISTEN_ADDRESSES);
+        }
         if (!overridden.isEmpty()) {
             found.remarks.add("FCI overrides " + String.join(", ", overridden));
         }

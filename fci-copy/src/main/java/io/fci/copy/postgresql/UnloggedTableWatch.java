@@ -20,7 +20,8 @@ final class UnloggedTableWatch {
                     found = !found;
                     wake.run();
                 }
-                Thread.sleep(Math.clamp(tables.filesRead() / FILES_PER_MILLISECOND, CopyDriver.IDLE_MILLIS, PgQuestions.INTERVAL_MILLIS));
+                Thread.sleep(Math.clamp(tables.filesRead() / FILES_PER_MILLISECOND, CopyDriver.IDLE_MILLIS,
+                        PgQuestions.INTERVAL_MILLIS));
             }
         }, () -> {});
     }

@@ -68,8 +68,10 @@ public final class CopyWire {
                 .put("adopt", goal.adopt())
                 .put("retired", goal.retiredRun()).put("discard", goal.discard())
                 .putIfSet("protects_unlogged", goal.protectsUnlogged()).putIfSet("needed", goal.needed())
-                .putPosition("acknowledged", goal.acknowledged())
                 .putIfSet("requires_tested_version", goal.requiresTestedVersion());
+        if (!goal.acknowledged().equals(CopyPosition.UNKNOWN)) {
+            out.putPosition("acknowledged", goal.acknowledged());
+        }
         PostgresWire.write(goal.postgres(), out);
         return (switch (goal.task()) {
             case CopyGoal.Seal() -> out.put("task", "seal");
@@ -86,7 +88,8 @@ public final class CopyWire {
     public static CopyGoal goal(String line) throws IOException {
         return decode(line, in -> new CopyGoal(task(in), new Replication.Secret(in.text("secret")), in.all("peer"),
                 in.flag("adopt"), in.text("retired"), in.text("discard"), in.flag("protects_unlogged"),
-                in.flag("needed"), PostgresWire.read(in), in.position("acknowledged"),
+                in.flag("needed"), PostgresWire.read(in),
+                in.has("acknowledged") ? in.position("acknowledged") : CopyPosition.UNKNOWN,
                 in.flag("requires_tested_version")));
     }
 

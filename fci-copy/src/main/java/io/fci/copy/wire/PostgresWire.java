@@ -1,5 +1,6 @@
 package io.fci.copy.wire;
 
+import io.fci.core.replication.PostgresAccess;
 import io.fci.core.replication.PostgresGoal;
 import io.fci.core.state.PostgresSettings;
 import java.io.IOException;
@@ -12,6 +13,9 @@ import java.util.stream.Stream;
 public final class PostgresWire {
     /// Carries the goal to a check. Unlike an argument, other users cannot read it.
     public static final String GOAL_VARIABLE = "FCI_COPY_GOAL";
+    /// The guard replaces the request with the descriptor of a filter's table, or with the reason why there is none.
+    public static final String FILTER_VARIABLE = "FCI_LISTEN_FILTER";
+    public static final String FILTER_REQUEST = "requested";
 
     private PostgresWire() {}
 
@@ -27,6 +31,10 @@ public final class PostgresWire {
         var settings = goal.settings();
         settings.parameters().forEach((name, value) -> out.put("name", name).put("value", value));
         settings.slots().forEach(slot -> out.put(slot.logical() ? "logical" : "physical", slot.name()));
+        if (goal.access().scope() != PostgresAccess.Scope.EVERY_ADDRESS) {
+            out.put("scope", goal.access().scope());
+        }
+        out.putAll("admit", goal.access().addresses());
         return out.putAll("hba", settings.hba()).putIfSet("clone_rate", settings.cloneRateBytes())
                 .putIfSet("generation", goal.generation())
                 .putIfSet("defers", goal.defersSettings()).putIfSet("lowers", goal.lowersLimits())
@@ -48,6 +56,10 @@ public final class PostgresWire {
                 in.optionalNumber("generation").orElse(0),
                 in.flag("defers"), in.flag("lowers"), in.flag("loses"), in.flag("reuses"), in.flag("was_member"),
                 in.all("member_node"),
-                in.text("address"), in.all("standby_address"));
+                in.text("address"), in.all("standby_address"), new PostgresAccess(
+                        in.has("scope")
+                                ? PostgresAccess.Scope.valueOf(in.text("scope"))
+                                : PostgresAccess.Scope.EVERY_ADDRESS,
+                        in.all("admit")));
     }
 }

@@ -6,6 +6,7 @@ import io.fci.copy.testing.Await;
 import io.fci.copy.testing.Installation;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
+import io.fci.core.replication.PostgresAccess;
 import io.fci.core.replication.PostgresGoal;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
@@ -56,7 +57,7 @@ class PgLoginTest {
     void aStandbyReportsTheServersThatAdmitNoNewLoginAndIsStillPromoted() throws Exception {
         var n3 = group.addCopy();
         n2.postgres = new PostgresGoal(PostgresSettings.NONE, 0, false, false, false, false, false, List.of(), "",
-                List.of(n3.address));
+                List.of(n3.address), PostgresAccess.UNRESTRICTED);
         group.start(n1, n2, n3);
         var senders = new ArrayList<PgSession>();
         try {

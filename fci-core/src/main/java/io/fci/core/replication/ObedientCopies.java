@@ -70,7 +70,8 @@ public final class ObedientCopies {
     /// In a planned change, a copy has reached the demoted primary's final position, unless it has offered another.
     private static CopyReport.Offer offer(State state, Group group, Optional<CopyReport> current) {
         // The last primary of an asynchronous group would win a tie of unknown positions.
-        var common = new CopyPosition(CopyStates.keepsLastWrites(state, group) ? group.replication().term().number() : 0,
+        var common = new CopyPosition(
+                CopyStates.keepsLastWrites(state, group) ? group.replication().term().number() : 0,
                 group.replication().acknowledged().map(CopyPosition::offset).orElse(0L));
         return group.replication().term().end().map(end -> {
             var position = end.isKnown() ? end.position() : new CopyPosition(end.position().term(), common.offset());

@@ -28,8 +28,8 @@ import java.util.List;
 /// @param address of this node, if its certificate is verified
 /// @param standbys the addresses of the other standbys to which this one has to be able to connect
 public record PostgresGoal(PostgresSettings settings, long generation, boolean defersSettings, boolean lowersLimits,
-        boolean losesCommits,
-        boolean reusesData, boolean wasMember, List<String> members, String address, List<String> standbys) {
+        boolean losesCommits, boolean reusesData, boolean wasMember, List<String> members, String address,
+        List<String> standbys, PostgresAccess access) {
     public static final PostgresGoal NONE = forCheck(PostgresSettings.NONE, false, "");
 
     public PostgresGoal {
@@ -40,7 +40,12 @@ public record PostgresGoal(PostgresSettings settings, long generation, boolean d
     public PostgresGoal(PostgresSettings settings, long generation, boolean defersSettings, boolean lowersLimits,
             boolean losesCommits, boolean reusesData, boolean wasMember, List<String> members, String address) {
         this(settings, generation, defersSettings, lowersLimits, losesCommits, reusesData, wasMember, members, address,
-                List.of());
+                List.of(), PostgresAccess.UNRESTRICTED);
+    }
+
+    public PostgresGoal with(PostgresAccess next) {
+        return new PostgresGoal(settings, generation, defersSettings, lowersLimits, losesCommits, reusesData, wasMember,
+                members, address, standbys, next);
     }
 
     /// For the check of a definition that is not stored yet.
@@ -65,7 +70,7 @@ public record PostgresGoal(PostgresSettings settings, long generation, boolean d
                         ? Sorted.without(replication.members(), self).keySet().stream().map(NodeName::value).toList()
                         : List.of(),
                 replicated.tls().isVerified() ? Node.Addresses.host(state.nodes().get(self).addresses().raft()) : "",
-                owns ? List.of() : otherStandbys(state, group, self));
+                owns ? List.of() : otherStandbys(state, group, self), PostgresAccess.of(state, group, self));
     }
 
     private static List<String> otherStandbys(State state, Group group, NodeName self) {

@@ -13,6 +13,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.LegacyText;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Node;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.State;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -55,6 +56,7 @@ public final class LevelRules {
         }
         boolean typed = Feature.TYPED_NODE_STATUS.isIn(turn.state());
         boolean typedWarnings = Feature.TYPED_WARNINGS.isIn(turn.state());
+        boolean restricted = Feature.RESTRICTED_ACCESS.isIn(turn.state());
         turn.raise(c.level());
         if (!typed && Feature.TYPED_NODE_STATUS.isIn(turn.state())) {
             turn.state().nodes().values().forEach(node -> turn.put(withTypedStatus(node)));
@@ -62,6 +64,11 @@ public final class LevelRules {
         if (!typedWarnings && Feature.TYPED_WARNINGS.isIn(turn.state())) {
             turn.state().nodes().values().forEach(node -> turn.put(node
                     .withConditions(node.health().conditions().withWarnings(LegacyText.warnings(node.concerns())))));
+        }
+        if (!restricted && Feature.RESTRICTED_ACCESS.isIn(turn.state())) {
+            turn.state().groups().parents().filter(group -> group.spec().replicated()
+                    .filter(each -> each.engine() instanceof Replicated.Postgresql).isPresent())
+                    .forEach(group -> turn.put(group.withReplication(group.replication().asUnrestricted())));
         }
         SettingsRules.introduce(turn, before);
         UncoveredRules.introduce(turn);

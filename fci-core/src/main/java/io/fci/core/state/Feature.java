@@ -219,7 +219,9 @@ public enum Feature {
     /// A new group adopts an untested major version of its server only if its definition allows that.
     TESTED_VERSIONS(6),
     /// Copies report failed logins and damaged pages, and no planned change chooses a standby whose logins fail.
-    COPY_SELF_TESTS(6);
+    COPY_SELF_TESTS(6),
+    /// PostgreSQL honours `listen_addresses`, which may be a parameter. Older groups are [Replication#unrestricted].
+    RESTRICTED_ACCESS(6);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

@@ -205,6 +205,10 @@ public record GroupSpec(List<NodeName> possibleNodes, List<NodeName> preferredNo
                 resource -> resource.kind() instanceof Replicated data && data.policy().allowsUntestedVersion())) {
             return Optional.of(Feature.TESTED_VERSIONS);
         }
+        if (replicated().stream().flatMap(each -> each.settings().parameters().keySet().stream())
+                .anyMatch(PostgresSettings.LISTEN_ADDRESSES::equalsIgnoreCase)) {
+            return Optional.of(Feature.RESTRICTED_ACCESS);
+        }
         if (replicated().filter(
                 each -> !each.settings().equals(PostgresSettings.NONE) || !each.tls().equals(Replicated.Tls.UNVERIFIED))
                 .isPresent()) {

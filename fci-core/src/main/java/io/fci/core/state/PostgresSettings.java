@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /// @param discard what planned changes may lose; only the rules read it
 public record PostgresSettings(SortedMap<String, String> parameters, List<String> hba, List<Slot> slots,
         long cloneRateBytes, SortedSet<LocalState.Kind> discard) {
+    public static final String LISTEN_ADDRESSES = "listen_addresses";
     public static final PostgresSettings NONE = of(Sorted.empty(), List.of());
 
     public PostgresSettings {

@@ -16,12 +16,14 @@ import java.util.TreeMap;
 /// @param restart present while the rollout is a requested restart
 /// @param acknowledged the end of a recent acknowledged commit. A disk that is restored from a snapshot keeps its data
 ///        ID, so only its position shows what it lacks
+/// @param unrestricted the PostgreSQL of a group from before [Feature#RESTRICTED_ACCESS] ignores the hosts'
+///        `listen_addresses`. This is no part of the definition, which may be applied again
 public record Replication(SortedMap<NodeName, Copy> copies, long version, Term term, Secret secret,
         Optional<AdoptionTerms> adoption, OptionalLong rollout, Optional<Restart> restart,
-        Optional<CopyPosition> acknowledged) {
+        Optional<CopyPosition> acknowledged, boolean unrestricted) {
     public static final Replication NONE = new Replication(Sorted.empty(), 0,
             Term.of(0, ""), Secret.NONE, Optional.empty(), OptionalLong.empty(), Optional.empty(),
-            Optional.empty());
+            Optional.empty(), false);
 
     public Replication {
         copies = Sorted.copyOf(copies);
@@ -114,34 +116,38 @@ public record Replication(SortedMap<NodeName, Copy> copies, long version, Term t
 
     public Replication with(NodeName node, Copy copy) {
         return new Replication(copy.equals(Copy.NONE) ? Sorted.without(copies, node) : Sorted.with(copies, node, copy),
-                version, term, secret, adoption, rollout, restart, acknowledged);
+                version, term, secret, adoption, rollout, restart, acknowledged, unrestricted);
     }
 
     public Replication withVersion(long revision) {
-        return new Replication(copies, revision, term, secret, adoption, rollout, restart, acknowledged);
+        return new Replication(copies, revision, term, secret, adoption, rollout, restart, acknowledged, unrestricted);
     }
 
     public Replication withTerm(Term next) {
-        return new Replication(copies, version, next, secret, adoption, rollout, restart, acknowledged);
+        return new Replication(copies, version, next, secret, adoption, rollout, restart, acknowledged, unrestricted);
     }
 
     public Replication withSecret(Secret next) {
-        return new Replication(copies, version, term, next, adoption, rollout, restart, acknowledged);
+        return new Replication(copies, version, term, next, adoption, rollout, restart, acknowledged, unrestricted);
     }
 
     public Replication withAdoption(Optional<AdoptionTerms> next) {
-        return new Replication(copies, version, term, secret, next, rollout, restart, acknowledged);
+        return new Replication(copies, version, term, secret, next, rollout, restart, acknowledged, unrestricted);
     }
 
     public Replication withRollout(OptionalLong operation) {
-        return new Replication(copies, version, term, secret, adoption, operation, restart, acknowledged);
+        return new Replication(copies, version, term, secret, adoption, operation, restart, acknowledged, unrestricted);
     }
 
     public Replication withRestart(Optional<Restart> round) {
-        return new Replication(copies, version, term, secret, adoption, rollout, round, acknowledged);
+        return new Replication(copies, version, term, secret, adoption, rollout, round, acknowledged, unrestricted);
     }
 
     public Replication withAcknowledged(Optional<CopyPosition> position) {
-        return new Replication(copies, version, term, secret, adoption, rollout, restart, position);
+        return new Replication(copies, version, term, secret, adoption, rollout, restart, position, unrestricted);
+    }
+
+    public Replication asUnrestricted() {
+        return new Replication(copies, version, term, secret, adoption, rollout, restart, acknowledged, true);
     }
 }

@@ -4,6 +4,8 @@ import io.fci.guard.containment.Cgroups;
 import io.fci.guard.containment.Containment;
 import io.fci.guard.containment.EscapePolicy;
 import io.fci.guard.containment.ProcFiles;
+import io.fci.guard.linux.Descriptor;
+import io.fci.guard.linux.ListenFilter;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -96,6 +98,11 @@ final class CgroupProcesses extends PlaceTree {
     public boolean followsSessions() {
         // Only the machine's own service uses the second marker.
         return units.isPresent();
+    }
+
+    @Override
+    public Descriptor filterListeners(GroupEpoch of, String resource) throws IOException {
+        return ListenFilter.attach(place(of, resource));
     }
 
     @Override

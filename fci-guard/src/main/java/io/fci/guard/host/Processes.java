@@ -1,6 +1,7 @@
 package io.fci.guard.host;
 
 import io.fci.guard.containment.EscapePolicy;
+import io.fci.guard.linux.Descriptor;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +70,11 @@ public interface Processes extends Places {
     /// Whether a process that enters a login session is always recognised, even if PAM resets its limits.
     default boolean followsSessions() {
         return false;
+    }
+
+    /// Attaches a [io.fci.guard.linux.ListenFilter] to the resource's place, which has to be there.
+    default Descriptor filterListeners(GroupEpoch of, String resource) throws IOException {
+        throw new IOException("the guard runs without cgroups");
     }
 
     /// Sets the reaction to escapes of a resource that is about to start. Only cgroups can detect them.

@@ -34,7 +34,7 @@ public record Launch(List<String> argv, List<String> environment, Optional<Path>
     private static final int READ_ONLY = 0;
     private static final int APPEND_CREATE_NOFOLLOW = 1 | 0x400 | 0x40 | noFollow(System.getProperty("os.arch"));
     private static final long OPAQUE = 1024;
-    private static final int FIRST_HANDED = 3;
+    public static final int FIRST_HANDED = 3;
 
     private static final MethodHandle SPAWN = Libc.plain("posix_spawn",
             FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS));

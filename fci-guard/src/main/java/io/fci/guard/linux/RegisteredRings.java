@@ -1,5 +1,6 @@
 package io.fci.guard.linux;
 
+import static io.fci.guard.linux.Bpf.instruction;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
@@ -16,9 +17,6 @@ import java.util.stream.LongStream;
 /// descriptor nor a mapping, so `/proc` does not show it. A read-only BPF iterator, which runs only when asked, looks at
 /// `task->io_uring->registered_rings` instead.
 public final class RegisteredRings {
-    private static final long BPF = System.getProperty("os.arch").equals("aarch64") ? 280 : 321;
-    private static final MethodHandle SYSCALL = Libc.variadic("syscall", 1,
-            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG));
     private static final MethodHandle READ = Libc.call("read",
             FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
 
@@ -63,7 +61,7 @@ public final class RegisteredRings {
             attributes.setString(48, "fci_io_uring");
             attributes.set(JAVA_INT, 68, TRACE_ITER);
             attributes.set(JAVA_INT, 108, types.functionId("bpf_iter_task"));
-            var rings = new RegisteredRings(bpf(PROG_LOAD, attributes));
+            var rings = new RegisteredRings(Bpf.create(PROG_LOAD, attributes));
             try {
                 // Older kernels load the program, but cannot limit it to one process.
                 rings.anyOf((int) ProcessHandle.current().pid());
@@ -102,10 +100,6 @@ public final class RegisteredRings {
         return code.build().toArray();
     }
 
-    private static long instruction(int operation, int target, int source, int offset, int constant) {
-        return operation | (target << 8) | (source << 12) | ((offset & 0xFFFFL) << 16) | ((long) constant << 32);
-    }
-
     /// Whether any thread of the process has one. False for a process that has exited.
     public boolean anyOf(int pid) throws IOException {
         try (var arena = Arena.ofConfined()) {
@@ -116,8 +110,8 @@ public final class RegisteredRings {
             attributes.set(JAVA_INT, 8, TRACE_ITER);
             attributes.set(ADDRESS, 16, selection);
             attributes.set(JAVA_INT, 24, (int) selection.byteSize());
-            try (var link = bpf(LINK_CREATE, attributes);
-                    var iterator = bpf(ITER_CREATE, arena.allocateFrom(JAVA_INT, link.number(), 0))) {
+            try (var link = Bpf.create(LINK_CREATE, attributes);
+                    var iterator = Bpf.create(ITER_CREATE, arena.allocateFrom(JAVA_INT, link.number(), 0))) {
                 return readsAnything(iterator, arena.allocate(1));
             }
         }
@@ -134,18 +128,5 @@ public final class RegisteredRings {
             throw Libc.failed("read of a BPF iterator");
         }
         return count > 0;
-    }
-
-    private static Descriptor bpf(long command, MemorySegment attributes) throws SystemCallException {
-        long result;
-        try {
-            result = (long) SYSCALL.invokeExact(Libc.captured(), BPF, command, attributes, attributes.byteSize());
-        } catch (Throwable e) {
-            throw Libc.impossible(e);
-        }
-        if (result < 0) {
-            throw Libc.failed("bpf command " + command);
-        }
-        return new Descriptor((int) result);
     }
 }

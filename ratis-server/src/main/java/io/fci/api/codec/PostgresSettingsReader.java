@@ -18,7 +18,7 @@ final class PostgresSettingsReader {
     /// A backslash at its end would join a line with the next one.
     private static final Pattern RULE = Pattern.compile("[ \\t]*(local|host[a-z]*)[ \\t][\\t\\P{Cntrl}]*(?<!\\\\)");
     /// FCI fixes or manages these, or they could fail a promotion, or they are no settings of a server.
-    private static final Set<String> RESERVED = Set.of("listen_addresses", "port", "hot_standby", "wal_log_hints",
+    private static final Set<String> RESERVED = Set.of("port", "hot_standby", "wal_log_hints",
             "fsync", "full_page_writes", "restart_after_crash", "restore_command", "recovery_min_apply_delay",
             "recovery_end_command", "promote_trigger_file", "update_process_title", "synchronous_standby_names",
             "primary_conninfo",

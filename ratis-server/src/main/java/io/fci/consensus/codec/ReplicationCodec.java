@@ -27,7 +27,8 @@ final class ReplicationCodec {
     static StateProto.Replication encode(Replication replication) {
         var term = replication.term();
         var out = StateProto.Replication.newBuilder().setVersion(replication.version()).setTerm(term.number())
-                .setRun(term.run()).setSecret(replication.secret().value());
+                .setRun(term.run()).setSecret(replication.secret().value())
+                .setUnrestricted(replication.unrestricted());
         term.fork().map(ReplicationCodec::encode).ifPresent(out::setFork);
         term.end().map(ReplicationCodec::encode).ifPresent(out::setEnd);
         replication.adoption().map(ReplicationCodec::encode).ifPresent(out::setAdoption);
@@ -64,7 +65,8 @@ final class ReplicationCodec {
                 at.natural("rollout", in.hasRollout(), in.getRollout()),
                 at.optional("restart", in.hasRestart(), in.getRestart(),
                         (name, place) -> place.made(() -> Replication.Restart.valueOf(name))),
-                at.optional("acknowledged", in.hasAcknowledged(), in.getAcknowledged(), ReplicationCodec::decode));
+                at.optional("acknowledged", in.hasAcknowledged(), in.getAcknowledged(), ReplicationCodec::decode),
+                in.getUnrestricted());
     }
 
     private static Copy decode(StateProto.Replication.Copy in, At at) {

@@ -75,7 +75,8 @@ public final class CopiesService extends NodeCopiesGrpc.NodeCopiesImplBase {
             return reply.setProblem(lack.get()).build();
         }
         var exit = guard.run(new GroupClaim(1, request.getGroup(), 1), "layout",
-                new MainProcess(command, Map.of(PostgresWire.GOAL_VARIABLE, request.getGoal()),
+                new MainProcess(command, Map.of(PostgresWire.GOAL_VARIABLE, request.getGoal(),
+                        PostgresWire.FILTER_VARIABLE, PostgresWire.FILTER_REQUEST),
                         Optional.of(request.getUser()), Optional.empty()),
                 CHECK_TIMEOUT);
         if (exit.late()) {

@@ -1,11 +1,13 @@
 package io.fci.node.copy;
 
 import io.fci.consensus.Journal;
+import io.fci.copy.wire.PostgresWire;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.Group;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
+import io.fci.core.state.Replicated;
 import io.fci.core.state.Replication;
 import io.fci.core.state.ResourceKind;
 import io.fci.resource.Ending;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -94,7 +97,12 @@ final class CopyKeeper implements CopyLink.Receiver, AutoCloseable {
     /// @return the variables with which the process connects
     synchronized Map<String, String> supervise(Ending ending) {
         controller.supervise(ending);
-        return listener.environment();
+        var variables = new TreeMap<>(listener.environment());
+        if (context.journal().state().group(name).flatMap(group -> group.spec().replicated())
+                .filter(each -> each.engine() instanceof Replicated.Postgresql).isPresent()) {
+            variables.put(PostgresWire.FILTER_VARIABLE, PostgresWire.FILTER_REQUEST);
+        }
+        return variables;
     }
 
     @Override

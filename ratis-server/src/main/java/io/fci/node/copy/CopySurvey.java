@@ -7,6 +7,7 @@ import io.fci.core.Cluster;
 import io.fci.core.placement.AdoptionCheck;
 import io.fci.core.placement.Verdicts;
 import io.fci.core.replication.CopyLag;
+import io.fci.core.replication.PostgresAccess;
 import io.fci.core.replication.PostgresGoal;
 import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.ChildGroups;
@@ -86,7 +87,8 @@ public final class CopySurvey implements AutoCloseable {
                         .setUser(copy.user().orElseThrow())
                         .setGoal(PostgresWire.encode(PostgresGoal.forCheck(spec.replicated().orElseThrow().settings(),
                                 accepted.reuseStandbys(),
-                                changesTls ? Node.Addresses.host(node.addresses().raft()) : "")))
+                                changesTls ? Node.Addresses.host(node.addresses().raft()) : "")
+                                .with(PostgresAccess.forCheck(state, stored))))
                         .setSource(source.equals(Optional.of(node.name())))
                         .setRunning(stored.flatMap(group -> ChildGroups.on(state, group, node.name()))
                                 .flatMap(Group::owner).isPresent())

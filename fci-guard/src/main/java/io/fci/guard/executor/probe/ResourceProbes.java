@@ -13,6 +13,7 @@ import io.fci.guard.host.LoopbackMachine;
 import io.fci.guard.host.Machine;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.host.UnitPlanner;
+import io.fci.guard.linux.Descriptor;
 import io.fci.guard.linux.IcmpEcho;
 import io.fci.guard.linux.Link;
 import io.fci.guard.linux.RouteNetlink;
@@ -322,6 +323,11 @@ public final class ResourceProbes {
             public List<String> joining(Invocation invocation) throws IOException {
                 places.open(of);
                 return places.joining(of, resource, invocation);
+            }
+
+            @Override
+            public Descriptor filterListeners() throws IOException {
+                return places.filterListeners(of, resource);
             }
 
             @Override

@@ -8,6 +8,7 @@ import io.fci.guard.host.Invocation;
 import io.fci.guard.host.Processes;
 import io.fci.guard.host.RefusedException;
 import io.fci.guard.linux.Child;
+import io.fci.guard.linux.Descriptor;
 import io.fci.guard.linux.Launch;
 import io.fci.guard.linux.Users;
 import io.fci.guard.protocol.HandsAnswer;
@@ -66,6 +67,11 @@ public final class Examinations {
 
         /// Ends everything there.
         void end() throws IOException;
+
+        /// See [Processes#filterListeners].
+        default Descriptor filterListeners() throws IOException {
+            throw new IOException("only a main process or a probe can have a filter");
+        }
 
         /// How much longer the program has asked to run; 0 if it has not.
         default long extensionMillis() {
@@ -206,9 +212,9 @@ public final class Examinations {
         var command = authorizer.call(() -> place.joining(invocation));
         var output = words.next();
         Child child;
-        try {
-            var launch = new Launch(command, environment, Optional.of(output), program.directory());
-            child = authorizer.call(() -> launch.start());
+        try (var filtered = FilteredLaunch.of(
+                new Launch(command, environment, Optional.of(output), program.directory()), place::filterListeners)) {
+            child = authorizer.call(() -> filtered.launch().start());
         } catch (IOException | RefusedException e) {
             words.take(output);
             throw e;

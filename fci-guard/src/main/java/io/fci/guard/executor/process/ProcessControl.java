@@ -102,10 +102,11 @@ public final class ProcessControl {
                 });
                 var secrets = SecretValues.in(given);
                 var launch = new Launch(command, environment, Optional.empty(), request.directory());
-                try (var output = outputs.open(source)) {
+                try (var filtered = FilteredLaunch.of(launch, () -> processes.filterListeners(of, request.resource()));
+                        var output = outputs.open(source)) {
                     var child = authorizer.call(() -> {
                         open.secrets().put(request.resource(), secrets);
-                        return launch.startWithOutput(output);
+                        return filtered.launch().startWithOutput(output);
                     });
                     open.started(request.resource(), as.apply(child), child.pid());
                     return child;
