@@ -4,12 +4,8 @@ import io.fci.core.state.Event;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
-import io.fci.core.wording.Wording;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -19,14 +15,14 @@ import java.util.stream.Stream;
 ///
 /// @param eventTimes the wall time of each event that the state has kept, by its sequence number
 public record HistoryDigest(SortedMap<Long, Long> eventTimes) {
-    private static final Set<String> OPERATOR_CHANGES = Set.copyOf(Stream.of(EventCode.USER_ADDED,
+    private static final List<String> OPERATOR_CHANGES = Stream.of(EventCode.USER_ADDED,
             EventCode.USER_CHANGED, EventCode.USER_REVOKED, EventCode.ROLES_ON, EventCode.ROLES_OFF,
             EventCode.TOKENS_REVOKED, EventCode.NODE_JOINED, EventCode.NODE_REPLACED, EventCode.NODE_REMOVED,
             EventCode.NODE_PAUSED, EventCode.NODE_RESUMED, EventCode.GROUP_CREATED, EventCode.GROUP_UPDATED,
             EventCode.GROUP_RENAMED, EventCode.GROUP_DELETED, EventCode.MAINTENANCE_BEGUN, EventCode.MAINTENANCE_OVER,
             EventCode.DATA_LOSS_ACCEPTED, EventCode.FENCING_CONFIGURED, EventCode.SETTING_CHANGED,
             EventCode.NOTIFICATION_TARGET_ADDED, EventCode.NOTIFICATION_TARGET_CHANGED,
-            EventCode.NOTIFICATION_TARGET_REMOVED).map(EventCode::name).toList());
+            EventCode.NOTIFICATION_TARGET_REMOVED).map(EventCode::name).toList();
 
     public HistoryDigest {
         eventTimes = Sorted.copyOf(eventTimes);
@@ -44,16 +40,13 @@ public record HistoryDigest(SortedMap<Long, Long> eventTimes) {
                 && !has(event.getKey(), event.getValue()));
     }
 
-    /// The events of the state after the last one that this history shares, as text. Operators' changes come first.
-    public List<String> undone(State state) {
+    /// The events of the state after the last one that this history shares. Operators' changes come first.
+    public List<Event> undone(State state) {
         long shared = state.events().entrySet().stream().filter(event -> has(event.getKey(), event.getValue()))
                 .mapToLong(event -> event.getKey()).max().orElse(-1);
         return state.events().entrySet().stream().filter(event -> event.getKey() > shared)
                 .map(event -> event.getValue())
-                .sorted(Comparator.comparing(event -> !OPERATOR_CHANGES.contains(event.reason())))
-                .map(event -> Wording.of(event) + " ("
-                        + Instant.ofEpochMilli(event.wallMillis()).truncatedTo(ChronoUnit.SECONDS) + ")")
-                .toList();
+                .sorted(Comparator.comparing(event -> !OPERATOR_CHANGES.contains(event.reason()))).toList();
     }
 
     private boolean has(long number, Event event) {

@@ -19,11 +19,14 @@ import io.fci.core.health.LogFaults;
 import io.fci.core.health.LogFaults.Contradiction;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
+import io.fci.core.wording.Wording;
 import io.fci.time.Clock;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -204,7 +207,8 @@ final class LogComparison implements HistoryGuard.Comparison {
                     .ifPresent(entry -> present.get().reported(peer.value(), entry));
         }
         if (theirs.hasQuorum() && replayed && !ledByAnother && (differs || contradiction.isPresent())) {
-            setContradicted(theirs.history().undone(state));
+            setContradicted(theirs.history().undone(state).stream().map(event -> Wording.of(event) + " ("
+                    + Instant.ofEpochMilli(event.wallMillis()).truncatedTo(ChronoUnit.SECONDS) + ")").toList());
         }
     }
 

@@ -173,6 +173,14 @@ class FollowerProtocolTest {
     }
 
     @Test
+    void aHeartbeatReportsNoCommitThatIsNotFlushed() {
+        holdFlush = true;
+        send(append("n2", 1, 1, 1));
+        Lab.await("the entry in the cache", () -> division.getRaftLog().getNextIndex() == 2);
+        assertThat(reply(append("n2", 1, 2, 1).clearEntries().setLeaderCommit(1)).join().getFollowerCommit()).isZero();
+    }
+
+    @Test
     void theFlushOfAReplacedEntryDoesNotCount() {
         send(append("n2", 1, 1, 1)).join();
         holdTruncation = true;
@@ -274,13 +282,17 @@ class FollowerProtocolTest {
         assertThat(reply.join()).isEqualTo(AppendResult.SUCCESS);
     }
 
-    /// Each request has its own stream, as after a reconnect.
     private CompletableFuture<AppendResult> send(AppendEntriesRequestProto.Builder request) {
-        var result = new CompletableFuture<AppendResult>();
+        return reply(request).thenApply(AppendEntriesReplyProto::getResult);
+    }
+
+    /// Each request has its own stream, as after a reconnect.
+    private CompletableFuture<AppendEntriesReplyProto> reply(AppendEntriesRequestProto.Builder request) {
+        var result = new CompletableFuture<AppendEntriesReplyProto>();
         RaftServerProtocolServiceGrpc.newStub(channel).appendEntries(new StreamObserver<>() {
             @Override
             public void onNext(AppendEntriesReplyProto reply) {
-                result.complete(reply.getResult());
+                result.complete(reply);
             }
 
             @Override

@@ -13,6 +13,7 @@ import io.fci.core.state.Message;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
+import io.fci.core.wording.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,8 +72,7 @@ class LogFaultsTest {
                 EventCode.USER_REVOKED, "users/leaver", "leaver was revoked");
         var cluster = HistoryDigest.of(with(STATE, 3_000, EventCode.NODE_LOST, "nodes/a", "a is lost"));
         assertThat(cluster.contradicts(intact)).isTrue();
-        assertThat(cluster.undone(intact)).containsExactly("leaver was revoked (1970-01-01T00:00:02Z)",
-                "c is lost (1970-01-01T00:00:01Z)");
+        assertThat(cluster.undone(intact)).map(Wording::of).containsExactly("leaver was revoked", "c is lost");
     }
 
     @Test

@@ -14,6 +14,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -213,9 +214,13 @@ public final class HistoryGuard {
         var log = division.getRaftLog();
         // Read before the term. A deposed leader may well have other entries, and Ratis refuses it.
         long committed = log.getLastCommittedIndex();
+        // An installed snapshot raises the commit index, but may leave this node's uncommitted entries below it.
+        long stale = division.getStateMachine().getLatestSnapshot() instanceof SnapshotInfo snapshot
+                && !snapshot.getTermIndex().equals(log.getTermIndex(snapshot.getIndex())) ? snapshot.getIndex() : -1;
         return request.getLeaderTerm() >= division.getInfo().getCurrentTerm()
-                && positions(request).takeWhile(entry -> entry.getIndex() <= committed).anyMatch(
-                        entry -> log.getTermIndex(entry.getIndex()) instanceof TermIndex own && !own.equals(entry));
+                && positions(request).takeWhile(entry -> entry.getIndex() <= committed)
+                        .anyMatch(entry -> entry.getIndex() > stale
+                                && log.getTermIndex(entry.getIndex()) instanceof TermIndex own && !own.equals(entry));
     }
 
     private static Stream<TermIndex> positions(AppendEntriesRequestProto request) {

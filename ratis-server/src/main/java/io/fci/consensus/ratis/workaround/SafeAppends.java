@@ -53,12 +53,16 @@ final class SafeAppends {
 
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto received) throws IOException {
         var request = withProvenCommit(received);
+        // Throws for a leader of another era, whose term means nothing here.
+        var division = division(request.getServerRequest());
         if (request.getEntriesCount() == 0) {
-            return request.getLeaderTerm() > heartbeatTerm
+            var reply = request.getLeaderTerm() > heartbeatTerm
                     ? firstHeartbeat(request)
                     : server.appendEntriesAsync(request);
+            // Ratis may report a commit index that is not flushed here. Peers would take a power loss for a restore.
+            return reply.thenApply(answer -> answer.toBuilder().setFollowerCommit(
+                    Math.min(answer.getFollowerCommit(), division.getRaftLog().getLastCommittedIndex())).build());
         }
-        var division = division(request.getServerRequest());
         backlog.awaitRoom(division);
         return append(division, request);
     }
@@ -77,8 +81,6 @@ final class SafeAppends {
     /// A heartbeat commits entries, which the previous leader's append could still replace.
     private synchronized CompletableFuture<AppendEntriesReplyProto> firstHeartbeat(AppendEntriesRequestProto request)
             throws IOException {
-        // Throws for a leader of another era, whose term means nothing here.
-        division(request.getServerRequest());
         var reply = server.appendEntriesAsync(request);
         heartbeatTerm = Math.max(heartbeatTerm, request.getLeaderTerm());
         return reply;

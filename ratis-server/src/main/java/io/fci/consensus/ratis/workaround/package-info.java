@@ -14,6 +14,8 @@
 ///   `GrpcServerProtocolService` calls.
 /// - Acknowledges retransmitted and replaced entries before they are flushed. Workaround: `SafeAppends`. Test:
 ///   `FollowerProtocolTest`. Relies on: flush index: `SegmentedRaftLogWorker`.
+/// - Answers a heartbeat with a commit index that it has not flushed. Workaround: `SafeAppends`. Test:
+///   `FollowerProtocolTest`. Relies on: `RaftLogBase.updateCommitIndex`.
 /// - Acknowledges a retransmission that has additional entries without appending them. Workaround: `RatisSettings`
 ///   disables the composing of appends. Test: `AcknowledgedEntriesTest`. Relies on: `RaftServerImpl`.
 /// - Commits index 0 for a heartbeat without a previous entry, even if the leader has another entry there. Workaround:
