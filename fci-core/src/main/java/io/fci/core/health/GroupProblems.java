@@ -220,7 +220,8 @@ final class GroupProblems {
                     Wording.of((disk ? MessageCode.ON_SHARED_DISK : MessageCode.RUNS_OUTSIDE_LEASE).of(resource, name)),
                     "set the takeover policy to lease-and-fence or manual" + (disk
                             ? ""
-                            : ", or set safe_without_fencing on " + resource + " if a second instance does no harm")));
+                            : ", or set safe_without_fencing on " + resource + " if a second instance does no harm,"
+                                    + " and move the group")));
         }
     }
 

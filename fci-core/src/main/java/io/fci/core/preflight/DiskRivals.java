@@ -30,7 +30,7 @@ public final class DiskRivals {
             if (node.isUp() && !node.witness() && !node.name().equals(self)) {
                 var there = new ArrayList<Rival>();
                 state.groups().ownedBy(node.name()).forEach(other -> other.inEffect().resources()
-                        .forEach(each -> addIfRival(there, node.name(), other, each, disk)));
+                        .forEach(each -> addIfRival(there, node.name(), other, each, disk, self)));
                 if (disk.safeWithoutFencing() && there.stream().noneMatch(Rival::likely)) {
                     // Somebody may have mounted it by hand.
                     there.add(new Rival(node.name(), group.name(), resource, false));
@@ -54,10 +54,10 @@ public final class DiskRivals {
     }
 
     private static void addIfRival(List<Rival> rivals, NodeName node, Group group, ResourceSpec resource,
-            FileSystem own) {
+            FileSystem own, NodeName self) {
         SharedStorage.writableDisk(resource.kind()).ifPresent(other -> {
             boolean sameName = other.device().equals(own.device());
-            if (sameName || other.safeWithoutFencing() || own.safeWithoutFencing()) {
+            if (sameName || other.safeWithoutFencing() || own.safeWithoutFencing() || !group.spec().mayRunOn(self)) {
                 rivals.add(new Rival(node, group.name(), resource.name(), sameName));
             }
         });

@@ -128,9 +128,11 @@ public final class GroupRules {
         var next = follow(turn, change.effect(), ResourceRules.keptOf(group.withSpec(c.spec(), c.labels(), versions)
                 .withResources(change.resources()).withFormer(change.former())));
         next = keepStrongerPolicy(turn, group, ProbeRules.updated(turn, group, next));
-        var words = next.takeover() == c.spec().takeover() || group.spec().takeover() == c.spec().takeover()
-                ? change.words(group)
-                : MessageCode.SEQUENCE.of(change.words(group), MessageCode.TAKEOVER_DEFERRED.of());
+        boolean covered = !group.probes().uncovered().isEmpty() && next.probes().uncovered().isEmpty();
+        var words = next.takeover() == c.spec().takeover()
+                || (group.spec().takeover() == c.spec().takeover() && !covered)
+                        ? change.words(group)
+                        : MessageCode.SEQUENCE.of(change.words(group), MessageCode.TAKEOVER_DEFERRED.of());
         turn.put(next);
         turn.event(Severity.INFO, EventCode.GROUP_UPDATED, next, Optional.empty(),
                 MessageCode.GROUP_UPDATED.of(c.group(),

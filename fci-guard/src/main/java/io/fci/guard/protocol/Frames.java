@@ -10,7 +10,7 @@ import java.util.List;
 /// A message on the stream socket: its length in four bytes, then the bytes.
 public final class Frames {
     /// Both ends come from one release; anything else is a mistake of installation, said at once.
-    public static final int VERSION = 13;
+    public static final int VERSION = 14;
 
     /// No message is larger: command line and environment of one process fit many times over.
     public static final int LIMIT = 256 * 1024;

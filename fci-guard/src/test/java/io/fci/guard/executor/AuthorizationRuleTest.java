@@ -34,7 +34,7 @@ class AuthorizationRuleTest {
             "isEmptyExcept", "isQuiet", "isFreeOfIoUring", "recaptures", "cpuMicros", "describeTask",
             "hasForeignCgroup", "hasOutsideService", "hasUntrackedWork", "mayEscapeFreeze", "adoptedCgroups", "threads",
             "onForeignCgroup", "awaitApplied", "pid", "ended", "collect",
-            "strange", "equals", "isNodeCgroupFrozen",
+            "strange", "equals", "isNodeCgroupFrozen", "argv", "environment", "output", "directory", "handed",
             "listen", "extensionMillis", "clock", "warmUp", "contains");
     private static final Set<String> STOPS = Set.of("kill", "killAll", "interrupt", "endExamination", "remove",
             "removeAll", "removeMarked", "close", "end", "freeze", "killUngrouped", "killSpawnedWhileFrozen",
@@ -45,7 +45,8 @@ class AuthorizationRuleTest {
     private static final Set<String> EXCEPTIONS = Set.of(
             // The authorizers themselves.
             "Authorization.perform calls Authorizer$Step.run", "LeaseExemption.perform calls Authorizer$Step.run",
-            // Implementations of Examinations.Place.joining and Signalable.signal, whose callers are checked.
+            // Implementations of Examinations.Place and Signalable.signal, whose callers are checked.
+            "ResourceProbes$1.filterListeners calls Processes.filterListeners",
             "Examinations$1.joining calls Processes.examining", "StopActions$Apart.joining calls Processes.open",
             "StopActions$Apart.joining calls Processes.joining", "ResourceProbes$1.joining calls Processes.open",
             "ResourceProbes$1.joining calls Processes.joining", "Background.signal calls Child.signal",

@@ -109,8 +109,16 @@ final class CommandMatcher {
 
     /// @param orRoot a daemon that forks usually changes to the root directory, which hides where it started
     boolean hasDirectory(int pid, boolean orRoot) throws IOException {
-        if (form.directory().isEmpty() || hasRelativeScript()) {
+        if (form.directory().isEmpty()) {
             return true;
+        }
+        if (hasRelativeScript()) {
+            // The same relative path in another directory is another instance, even if it links to the same file.
+            var initial = ProcessFiles.variable(pid, "PWD");
+            if (!ProcessFiles.arguments(pid).contains(wanted.words().get(wanted.script().getAsInt()))
+                    || (initial.isPresent() && locate("/", initial.get()).isSame(locate("/", form.base())))) {
+                return true;
+            }
         }
         var actual = ProcessFiles.directory(pid);
         return !actual.isEmpty()
@@ -205,6 +213,10 @@ final class CommandMatcher {
         var actual = locateFor(pid, typed);
         if (actual.loops() && fileName(typed).equals(fileName(word))) {
             throw new FileSystemException(actual.path(), null, "too many levels of symbolic links");
+        }
+        if (!script.answered() && !actual.answered() && !actual.isSame(script)
+                && fileName(typed).equals(fileName(word))) {
+            throw new FileSystemException(actual.path(), null, "its storage does not answer");
         }
         return actual.isSame(script) && isSameRole(word, typed, script.path());
     }

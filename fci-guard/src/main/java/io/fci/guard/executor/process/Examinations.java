@@ -213,7 +213,8 @@ public final class Examinations {
         var output = words.next();
         Child child;
         try (var filtered = FilteredLaunch.of(
-                new Launch(command, environment, Optional.of(output), program.directory()), place::filterListeners)) {
+                new Launch(command, environment, Optional.of(output), program.directory()),
+                () -> authorizer.call(() -> place.filterListeners()))) {
             child = authorizer.call(() -> filtered.launch().start());
         } catch (IOException | RefusedException e) {
             words.take(output);

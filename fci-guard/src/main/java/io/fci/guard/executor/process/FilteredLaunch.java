@@ -1,5 +1,6 @@
 package io.fci.guard.executor.process;
 
+import io.fci.guard.host.RefusedException;
 import io.fci.guard.linux.Descriptor;
 import io.fci.guard.linux.Launch;
 import io.fci.guard.linux.ListenFilter;
@@ -14,11 +15,11 @@ record FilteredLaunch(Launch launch) implements AutoCloseable {
     private static final String REQUEST = VARIABLE + "requested";
 
     interface Attachment {
-        Descriptor attach() throws IOException;
+        Descriptor attach() throws IOException, RefusedException;
     }
 
     /// @param plain hands over no descriptors
-    static FilteredLaunch of(Launch plain, Attachment filter) {
+    static FilteredLaunch of(Launch plain, Attachment filter) throws RefusedException {
         var environment = new ArrayList<>(plain.environment());
         if (!environment.remove(REQUEST)) {
             return new FilteredLaunch(plain);

@@ -102,7 +102,8 @@ public final class ProcessControl {
                 });
                 var secrets = SecretValues.in(given);
                 var launch = new Launch(command, environment, Optional.empty(), request.directory());
-                try (var filtered = FilteredLaunch.of(launch, () -> processes.filterListeners(of, request.resource()));
+                try (var filtered = FilteredLaunch.of(launch,
+                        () -> authorizer.call(() -> processes.filterListeners(of, request.resource())));
                         var output = outputs.open(source)) {
                     var child = authorizer.call(() -> {
                         open.secrets().put(request.resource(), secrets);

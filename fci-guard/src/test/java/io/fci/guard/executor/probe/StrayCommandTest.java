@@ -49,6 +49,7 @@ class StrayCommandTest {
             ln -s ../app/serve bin/soft
             ln -s ../app/serve bin/applet
             ln -s ../app/worker.py bin/work
+            ln -s ../app/worker.py other/work
             ln -s /usr/bin/python3 bin/snake
             for venv in app other; do
               mkdir $venv/bin; ln -s /usr/bin/python3 $venv/bin/python; echo 'home = /usr/bin' > $venv/pyvenv.cfg
@@ -129,6 +130,7 @@ class StrayCommandTest {
             /usr/bin/python3~@/app/worker.py              |       | cd other; python3 worker.py
             /usr/bin/python3~@/app/worker.py              |       | cd other; python3 -m worker
             /usr/bin/python3~worker.py                    | @/app | cd other; /usr/bin/python3 worker.py
+            /usr/bin/python3~work                         | @/bin | cd other; /usr/bin/python3 work
             /usr/bin/python3~@/app/worker.py              | @/app | cd other; python3 @/app/worker.py
             /usr/bin/python3~@/app/worker.py              |       | python3 app/worker.py billing
             /usr/bin/python3~@/app/worker.py~orders       |       | python3 app/worker.py billing
