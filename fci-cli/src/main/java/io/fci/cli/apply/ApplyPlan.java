@@ -7,7 +7,6 @@ import io.fci.client.DeniedException;
 import io.fci.client.FciException;
 import io.fci.client.Groups;
 import io.fci.client.UnavailableException;
-import io.fci.v1.CreateGroupRequest;
 import io.fci.v1.Group;
 import io.fci.v1.GroupSpec.DesiredState;
 import java.util.ArrayList;
@@ -18,7 +17,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
@@ -46,7 +44,7 @@ record ApplyPlan(List<Step> steps, List<PlannedChange> unchanged, List<String> l
     ///
     /// @param prune selects the groups to delete unless the files define them
     static ApplyPlan of(Groups groups, Map<String, Definition> files, Optional<String> prune,
-            Consumer<CreateGroupRequest.Builder> creation) {
+            AcceptedLosses losses) {
         var stored = byName(groups.list());
         // The client refuses the answer of a node that ignored the selector.
         var selected = byName(prune.map(groups::list).orElse(List.of()));
@@ -54,7 +52,7 @@ record ApplyPlan(List<Step> steps, List<PlannedChange> unchanged, List<String> l
         stored.putAll(selected);
         var managed = new TreeSet<>(files.keySet());
         managed.addAll(selected.keySet());
-        var rehearsal = new ChangeRehearsal(groups, stored, managed, creation);
+        var rehearsal = new ChangeRehearsal(groups, stored, managed, losses);
         var results = managed.stream().gather(Gatherers.mapConcurrent(CONCURRENT_DRY_RUNS, name -> rehearse(name,
                 () -> files.containsKey(name)
                         ? rehearsal.define(files.get(name).group())

@@ -14,7 +14,6 @@ import io.fci.client.NotFoundException;
 import io.fci.client.OperationHandle;
 import io.fci.client.PreconditionException;
 import io.fci.v1.CopyStatus;
-import io.fci.v1.CreateGroupRequest;
 import io.fci.v1.DeleteGroupRequest;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.Group;
@@ -38,7 +37,7 @@ final class ChangeRehearsal {
     private final Groups groups;
     private final Map<String, Group> stored;
     private final Set<String> managed;
-    private final Consumer<CreateGroupRequest.Builder> creation;
+    private final AcceptedLosses losses;
     private final Queue<Conflict> conflicts = new ConcurrentLinkedQueue<>();
 
     /// The server refuses the group's new definition as long as the holder stays as it is.
@@ -46,8 +45,8 @@ final class ChangeRehearsal {
 
     /// @param managed the groups that this run may change or delete
     ChangeRehearsal(Groups groups, Map<String, Group> stored, Set<String> managed,
-            Consumer<CreateGroupRequest.Builder> creation) {
-        this.creation = creation;
+            AcceptedLosses losses) {
+        this.losses = losses;
         this.groups = groups;
         this.stored = stored;
         this.managed = managed;
@@ -85,7 +84,8 @@ final class ChangeRehearsal {
         var dependants = stored.values().stream().filter(other -> GroupRelations.required(other).contains(name))
                 .map(Group::getName).toList();
         deleteIfPresent(groups, before,
-                request -> request.setValidateOnly(true).setForce(true).addAllIgnoreGroups(dependants));
+                request -> request.setValidateOnly(true).setForce(true).addAllIgnoreGroups(dependants)
+                        .addAllDiscard(losses.discard()));
         boolean stops = mayRun(before);
         return new PlannedChange(name, Action.DELETE, stops ? Effect.STOP : Effect.NONE, stops ? stopping(name) : "",
                 before, Group.getDefaultInstance());
@@ -104,7 +104,8 @@ final class ChangeRehearsal {
 
     private PlannedChange create(Group wanted, Set<String> ignored) {
         var after = groups
-                .create(wanted, creation.andThen(request -> request.setValidateOnly(true).addAllIgnoreGroups(ignored)))
+                .create(wanted,
+                        losses.creation().andThen(request -> request.setValidateOnly(true).addAllIgnoreGroups(ignored)))
                 .group();
         boolean starts = after.getSpec().getDesiredState() == DesiredState.DESIRED_STATE_ONLINE;
         return new PlannedChange(wanted.getName(), Action.CREATE, starts ? Effect.START : Effect.NONE, "",
@@ -127,12 +128,12 @@ final class ChangeRehearsal {
         }
         var after = withState(update.after(), desired);
         if (desired == DesiredState.DESIRED_STATE_OFFLINE) {
-            groups.offline(name, request -> request.setValidateOnly(true));
+            groups.offline(name, request -> request.setValidateOnly(true).addAllDiscard(losses.discard()));
             return new PlannedChange(name, update.action(), Effect.STOP, mayRun(before) ? stopping(name) : "", before,
                     after);
         }
         if (update.action() == Action.NONE) {
-            groups.online(name, request -> request.setValidateOnly(true));
+            groups.online(name, request -> request.setValidateOnly(true).addAllDiscard(losses.discard()));
         } else if (after.getSpec().getResourcesCount() == 0) {
             throw new IllegalArgumentException("it has no resources, so it cannot be online");
         }
@@ -160,7 +161,7 @@ final class ChangeRehearsal {
 
     private PlannedChange dryRun(Group before, Group wanted, Set<String> ignored, String disruption) {
         var result = groups.update(wanted, request -> request.setValidateOnly(true).setUpdateMask(SPEC_AND_LABELS)
-                .setAllowDisruption(!disruption.isEmpty()).addAllIgnoreGroups(ignored));
+                .setAllowDisruption(!disruption.isEmpty()).addAllDiscard(losses.discard()).addAllIgnoreGroups(ignored));
         if (result.group().getMeta().getGeneration() == before.getMeta().getGeneration()) {
             return PlannedChange.unchanged(before);
         }

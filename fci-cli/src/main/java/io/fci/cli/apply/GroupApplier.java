@@ -5,19 +5,17 @@ import io.fci.cli.output.ExitCode;
 import io.fci.client.FciClient;
 import io.fci.client.OperationFailedException;
 import io.fci.client.WaitTimedOutException;
-import io.fci.v1.CreateGroupRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// One run of `fci apply` or `fci diff`.
 public final class GroupApplier {
     private final FciClient client;
     private final Optional<String> prune;
     private final Map<String, Definition> files;
-    private final Consumer<CreateGroupRequest.Builder> creation;
+    private final AcceptedLosses losses;
     private final PlanPrinter printer;
     private ApplyPlan plan;
 
@@ -30,15 +28,14 @@ public final class GroupApplier {
     /// Makes the plan, which changes nothing.
     ///
     /// @param prune selects the groups to delete unless the files define them
-    /// @param creation completes each request that creates a group
     public GroupApplier(FciClient client, Map<String, Definition> files, Optional<String> prune,
-            Consumer<CreateGroupRequest.Builder> creation, PlanPrinter printer) {
-        this.creation = creation;
+            AcceptedLosses losses, PlanPrinter printer) {
+        this.losses = losses;
         this.client = client;
         this.prune = prune;
         this.files = files;
         this.printer = printer;
-        this.plan = ApplyPlan.of(client.groups(), files, prune, creation);
+        this.plan = ApplyPlan.of(client.groups(), files, prune, losses);
     }
 
     public ExitCode diff() {
@@ -52,7 +49,7 @@ public final class GroupApplier {
 
     public ExitCode apply(Settings settings) {
         if (settings.waits() && !settings.dryRun() && awaitDeletions(settings.timeout())) {
-            plan = ApplyPlan.of(client.groups(), files, prune, creation);
+            plan = ApplyPlan.of(client.groups(), files, prune, losses);
         }
         if (!plan.problems().isEmpty()) {
             return refuse(plan.problems());
@@ -66,7 +63,7 @@ public final class GroupApplier {
             return refuse(disruptions);
         }
         var unfinished = UnfinishedChanges.of(client.operations(), plan, files, settings.minUptime());
-        var execution = new PlanExecution(client, settings, creation, printer);
+        var execution = new PlanExecution(client, settings, losses, printer);
         if (!disruptions.isEmpty()) {
             execution.watch(plan.unchanged());
         }

@@ -11,7 +11,6 @@ import io.fci.client.OperationFailedException;
 import io.fci.client.OperationHandle;
 import io.fci.client.Operations;
 import io.fci.client.WaitTimedOutException;
-import io.fci.v1.CreateGroupRequest;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.Group;
 import io.fci.v1.GroupSpec.DesiredState;
@@ -30,7 +29,6 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /// Makes the changes of a plan, and stops at the first failure. Every write but a [TemporaryStop] leads to the state in
 /// the files, so that a new plan can continue after an interruption.
@@ -42,7 +40,7 @@ final class PlanExecution {
     private final Groups groups;
     private final GroupApplier.Settings settings;
     private final Operations operations;
-    private final Consumer<CreateGroupRequest.Builder> creation;
+    private final AcceptedLosses losses;
     private final PlanPrinter printer;
     private final StartWatch starts;
     private final SequencedMap<String, OperationHandle> running = new LinkedHashMap<>();
@@ -58,9 +56,9 @@ final class PlanExecution {
 
     private record Postponed(Group group, OperationHandle operation) {}
 
-    PlanExecution(FciClient client, GroupApplier.Settings settings, Consumer<CreateGroupRequest.Builder> creation,
+    PlanExecution(FciClient client, GroupApplier.Settings settings, AcceptedLosses losses,
             PlanPrinter printer) {
-        this.creation = creation;
+        this.losses = losses;
         this.groups = client.groups();
         this.operations = client.operations();
         this.settings = settings;
@@ -194,7 +192,8 @@ final class PlanExecution {
         var rest = TemporaryStop.isNeeded(holder) ? TemporaryStop.begin(groups, holder) : holder;
         remaining.put(current, rest);
         running.put(current,
-                groups.offline(current, request -> request.setEtag(rest.before().getMeta().getEtag())));
+                groups.offline(current, request -> request.setEtag(rest.before().getMeta().getEtag())
+                        .addAllDiscard(losses.discard())));
     }
 
     List<String> leftStopped() {
@@ -279,9 +278,10 @@ final class PlanExecution {
     private Optional<OperationHandle> write(PlannedChange change) {
         return switch (change.action()) {
             case CREATE ->
-                groups.create(change.after().toBuilder().clearMeta().clearStatus().build(), creation).operation();
+                groups.create(change.after().toBuilder().clearMeta().clearStatus().build(), losses.creation())
+                        .operation();
             case DELETE -> ChangeRehearsal.deleteIfPresent(groups, change.before(),
-                    request -> request.setForce(change.disrupts()));
+                    request -> request.addAllDiscard(losses.discard()).setForce(change.disrupts()));
             case UPDATE -> update(change);
             case NONE -> Optional.of(startOrStop(change, change.before()));
         };
@@ -296,7 +296,7 @@ final class PlanExecution {
         boolean marked = change.endsOnline() && TemporaryStop.isMarked(change.before());
         var result = groups.update(marked ? TemporaryStop.keepingMark(group, change.before()) : group,
                 request -> request.setUpdateMask(ChangeRehearsal.SPEC_AND_LABELS)
-                        .setAllowDisruption(change.disrupts()));
+                        .setAllowDisruption(change.disrupts()).addAllDiscard(losses.discard()));
         var start = Optional.of(change).filter(_ -> change.effect() == Effect.START)
                 .map(_ -> startOrStop(change, result.group()));
         if (marked) {
@@ -315,8 +315,8 @@ final class PlanExecution {
     private OperationHandle startOrStop(PlannedChange change, Group version) {
         var etag = version.getMeta().getEtag();
         return change.effect() == Effect.START
-                ? groups.online(change.name(), request -> request.setEtag(etag))
-                : groups.offline(change.name(), request -> request.setEtag(etag));
+                ? groups.online(change.name(), request -> request.setEtag(etag).addAllDiscard(losses.discard()))
+                : groups.offline(change.name(), request -> request.setEtag(etag).addAllDiscard(losses.discard()));
     }
 
     /// The former owner answers for an address until it has removed it. After the timeout, the write reports that.

@@ -1,10 +1,12 @@
 package io.fci.cli.command;
 
+import io.fci.cli.apply.AcceptedLosses;
 import io.fci.cli.apply.GroupApplier;
 import io.fci.cli.apply.PlanPrinter;
 import io.fci.cli.file.GroupFiles;
 import io.fci.cli.option.AdoptionOptions;
 import io.fci.cli.option.ConnectionOptions;
+import io.fci.cli.option.DiscardOption;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.Output;
 import io.fci.cli.output.Terminal;
@@ -21,6 +23,9 @@ import picocli.CommandLine.Option;
 final class PlanOptions {
     @Mixin
     private AdoptionOptions adoption;
+
+    @Mixin
+    private DiscardOption discard;
 
     @Mixin
     private ConnectionOptions connection;
@@ -62,7 +67,7 @@ final class PlanOptions {
         try (var client = open.apply(connection)) {
             return action
                     .apply(new GroupApplier(client, files, prune ? Optional.of(selector) : Optional.empty(),
-                            adoption::addTo,
+                            new AcceptedLosses(adoption::addTo, discard.kinds()),
                             new PlanPrinter(terminal, output.format(), showSecrets)))
                     .number();
         }

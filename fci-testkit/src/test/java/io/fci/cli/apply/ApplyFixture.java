@@ -55,7 +55,7 @@ final class ApplyFixture implements AutoCloseable {
     /// Prunes the groups that have the label `managed`.
     GroupApplier applier(String yaml, Format format) {
         output.getBuffer().setLength(0);
-        return new GroupApplier(client, read(yaml), Optional.of("managed"), _ -> {},
+        return new GroupApplier(client, read(yaml), Optional.of("managed"), AcceptedLosses.NONE,
                 new PlanPrinter(terminal, format, false));
     }
 

@@ -43,7 +43,7 @@ class ApplyPropertiesTest {
     }
 
     private ApplyPlan plan(String yaml) {
-        var plan = ApplyPlan.of(fci.groups, fci.read(yaml), Optional.of("managed"), _ -> {});
+        var plan = ApplyPlan.of(fci.groups, fci.read(yaml), Optional.of("managed"), AcceptedLosses.NONE);
         assertThat(plan.problems()).as(yaml).isEmpty();
         return plan;
     }
@@ -118,7 +118,7 @@ class ApplyPropertiesTest {
             var yaml = files.next();
             var steps = plan(yaml).steps();
             var noWait = new GroupApplier.Settings(true, false, false, ApplyFixture.TIMEOUT, Duration.ZERO);
-            assertThat(new PlanExecution(fci.client, noWait, _ -> {}, fci.printer)
+            assertThat(new PlanExecution(fci.client, noWait, AcceptedLosses.NONE, fci.printer)
                     .run(List.of(), steps.subList(0, random.nextInt(steps.size() + 1)))).isEmpty();
             fci.apply(yaml, true, ExitCode.OK);
             assertThat(plan(yaml).steps()).isEmpty();

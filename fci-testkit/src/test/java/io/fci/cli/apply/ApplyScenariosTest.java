@@ -280,7 +280,7 @@ class ApplyScenariosTest {
         };
         try (var client = fci.cluster.clientBuilder().intercept(olderNode).build()) {
             var files = fci.read(holding("new", command("y")) + group("heir", 1));
-            assertThat(new GroupApplier(client, files, Optional.of("managed"), _ -> {}, fci.printer)
+            assertThat(new GroupApplier(client, files, Optional.of("managed"), AcceptedLosses.NONE, fci.printer)
                     .apply(ApplyFixture.settings(true))).as(fci.output()).isEqualTo(ExitCode.OK);
         }
         assertThat(fci.output()).contains("after old has released its resources")

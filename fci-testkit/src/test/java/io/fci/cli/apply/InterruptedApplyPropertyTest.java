@@ -220,7 +220,7 @@ class InterruptedApplyPropertyTest {
     private ExitCode apply(FciClient client, String site, Path files) {
         var terminal = new Terminal(new PrintWriter(output), new PrintWriter(output), false);
         return new GroupApplier(client, GroupFiles.read(List.of(files), Assertions::fail), Optional.of("site=" + site),
-                _ -> {}, new PlanPrinter(terminal, Format.TABLE, false))
+                AcceptedLosses.NONE, new PlanPrinter(terminal, Format.TABLE, false))
                 .apply(new GroupApplier.Settings(true, false, true, TIMEOUT, Duration.ZERO));
     }
 
