@@ -42,6 +42,11 @@ interface DriverVerbs {
         return false;
     }
 
+    /// How far the offset of an idle primary advances at a time. No write of a client has that size.
+    default long heartbeatBytes() {
+        return 0;
+    }
+
     /// The arguments that the server needs beyond the user's.
     default List<String> serverArguments() {
         return List.of();

@@ -80,9 +80,13 @@ final class RedisFiles {
         var loaded = redis.setting("appendonly").equals("no")
                 ? dump
                 : dump.resolveSibling(directory.isEmpty() ? redis.setting("appendfilename") : directory);
-        if (Files.notExists(loaded) || isKept(loaded)) {
-            return;
+        if (!Files.notExists(loaded) && !isKept(loaded)) {
+            link(loaded);
         }
+        new RedisUnloadedFiles(redis).unlinkThoseAtRisk();
+    }
+
+    private static void link(Path loaded) throws IOException {
         var aside = freeNameBeside(loaded);
         if (Files.isDirectory(loaded)) {
             Files.createDirectory(aside);

@@ -51,6 +51,13 @@ final class RedisUnloadedFiles {
         return appends && appendOnlyPart().isPresent();
     }
 
+    /// Call once they have other links: the server truncates a file whose number it reaches again.
+    void unlinkThoseAtRisk() throws IOException {
+        while (areAtRisk()) {
+            DurableFile.delete(appendOnlyPart().orElseThrow());
+        }
+    }
+
     private Optional<Path> appendOnlyPart() throws IOException {
         var prefix = base.getFileName().toString();
         var manifest = DurableFile.read(Path.of(base + MANIFEST));

@@ -68,6 +68,12 @@ final class RedisVerbs implements DriverVerbs {
                 .toList();
     }
 
+    /// The PING that a primary sends to its replicas every ten seconds.
+    @Override
+    public long heartbeatBytes() {
+        return "*1\r\n$4\r\nPING\r\n".length();
+    }
+
     @Override
     public boolean savesAtExit() {
         return true;

@@ -37,6 +37,7 @@ public final class VerbDriver implements CopyDriver {
     private final DriverVerbs verbs;
     private final CopyObservation seen;
     private final Runnable wake;
+    private final LostCommitCheck lostCommits;
     private final List<String> command;
     private volatile ServerProcess server;
     private Optional<Running> running = Optional.empty();
@@ -48,6 +49,8 @@ public final class VerbDriver implements CopyDriver {
     private boolean asynchronous;
     private Optional<CopyPosition> fork = Optional.empty();
     private boolean acknowledged;
+    private long lastOffset;
+    private long lastCommit;
     /// Of the last primary that this process has been, or has received from.
     private long term;
     private boolean streamed;
@@ -70,6 +73,7 @@ public final class VerbDriver implements CopyDriver {
         this.verbs = verbs;
         this.seen = seen;
         this.wake = wake;
+        this.lostCommits = new LostCommitCheck(seen);
         this.command = Stream.concat(command.stream(), verbs.serverArguments().stream()).toList();
         this.server = new ServerProcess("its server", this.command, Map.of(), wake);
     }
@@ -105,12 +109,25 @@ public final class VerbDriver implements CopyDriver {
         var report = status(now);
         if (report.isPresent()) {
             observe(report.get(), task);
+            task = lostCommits.restrict(goal, task, verbs.directory(), report.get().offset());
+            recordCommit(goal, report.get());
         }
         if (running.isEmpty() && now >= retryAt && (report.isPresent() || (promoted && lead.isEmpty()))) {
-            next(goal, task)
-                    .ifPresent(work -> running = Optional.of(new Running(task, new BackgroundJob<>(work, wake))));
+            var next = task;
+            next(goal, next)
+                    .ifPresent(work -> running = Optional.of(new Running(next, new BackgroundJob<>(work, wake))));
         }
         return lead.isPresent() && !acknowledged ? BUSY_MILLIS : IDLE_MILLIS;
+    }
+
+    /// The goal of an asynchronous copy has no commit.
+    private void recordCommit(CopyGoal goal, DriverVerbs.Report report) {
+        if (promoted && !asynchronous) {
+            lostCommits.acknowledged(new CopyPosition(term, lastCommit));
+        } else if (achieved.orElse(null) instanceof CopyGoal.Follow && report.connected()
+                && report.offset() >= goal.acknowledged().offset()) {
+            lostCommits.acknowledged(goal.acknowledged());
+        }
     }
 
     /// A server that is starting or being rebuilt need not answer.
@@ -239,8 +256,13 @@ public final class VerbDriver implements CopyDriver {
                 .orElse(Long.MAX_VALUE);
         acknowledged |= least >= fork.orElseThrow().offset();
         seen.commitsWait = !lead.set().asynchronous() && least < report.offset();
+        long offset = acknowledged ? Math.min(least, report.offset()) : 0;
+        if (offset != lastOffset && offset != lastOffset + verbs.heartbeatBytes()) {
+            lastCommit = offset;
+        }
+        lastOffset = offset;
         seen.primary = Optional.of(new CopyStatus.Primary(lead.epoch(), fork.orElseThrow(), lead.set().version(),
-                acknowledged, false, true, followers, false, acknowledged ? Math.min(least, report.offset()) : 0));
+                acknowledged, false, true, followers, false, lastCommit));
     }
 
     private Optional<Callable<Runnable>> next(CopyGoal goal, CopyGoal.Task task) throws CopyFailure {
@@ -278,6 +300,8 @@ public final class VerbDriver implements CopyDriver {
                 promoted = false;
                 demoting = false;
                 acknowledged = false;
+                lastOffset = 0;
+                lastCommit = 0;
                 fork = Optional.empty();
                 seen.run = CopyObservation.randomId();
                 seen.end = end;

@@ -4,6 +4,7 @@ import static io.fci.copy.testing.Installation.words;
 import static io.fci.core.state.CopyReport.Phase.STOPPED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.copy.driver.AcknowledgedFile;
 import io.fci.copy.driver.DurableFile;
 import io.fci.copy.testing.Await;
 import io.fci.copy.testing.CopyGroup;
@@ -12,6 +13,7 @@ import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
+import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport.Volume;
 import java.io.IOException;
@@ -166,6 +168,29 @@ class DriverProgramTest {
         copy.await("follows", status -> status.position().term() == PRIMARY.term());
         assertThat(calls()).endsWith("rebuild " + PRIMARY.host(), "follow " + PRIMARY.host());
         assertThat(copy.disk.resolve("rebuild.environment")).hasContent(PRIMARY.term() + " " + TestCopy.SECRET.value());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"99, true", "100, false"})
+    void aFormerPrimaryIsKeptIfItsSuccessorLacksAnAcknowledgedCommit(long fork, boolean kept) throws Exception {
+        put("directory.status", "data-directory " + copy.disk);
+        group.changeSet();
+        Await.until("it has stored the commit",
+                () -> DurableFile.read(copy.disk.resolve(AcknowledgedFile.NAME)).strip().endsWith(" 100"));
+        copy.crash();
+        put("role.status", "role standby");
+        put("follow.exit", "10");
+        var id = copy.start().seal().dataId();
+        var successor = new CopyGoal.Follow("127.0.0.12", 0, 107, group.term() + 1, new CopyPosition(0, fork));
+
+        copy.order(successor);
+        if (kept) {
+            copy.await("is kept", status -> status.details().facts().has(CopyFacts.Fault.HAS_LOST_COMMITS));
+            assertThat(copy.settle().dataId()).isEqualTo(id);
+            assertThat(calls()).noneMatch(call -> call.contains(successor.host()));
+            copy.orderDiscarding(id, successor);
+        }
+        copy.awaitIdOtherThan(id);
     }
 
     @Test

@@ -44,6 +44,20 @@ class RedisPositionTest {
         group.awaitCaughtUp(n2);
     }
 
+    @Test
+    void aPingIsNoWrite() throws Exception {
+        start(RedisGroup.Persistence.NONE);
+        long written = Long.parseLong(group.info(n1, "master_repl_offset"));
+        n1.await("sees the write", status -> status.position().offset() >= written);
+        long last = group.primaryStatus().lastCommit();
+        group.call(n1, "config", "set", "repl-ping-replica-period", "2");
+        n1.await("has sent a ping", status -> status.position().offset() > written);
+        assertThat(group.primaryStatus().lastCommit()).isEqualTo(last);
+
+        group.put(n1, "third");
+        group.awaitPrimary("sees the next write", primary -> primary.lastCommit() > written);
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"SNAPSHOTS", "APPEND_ONLY", "NONE"})
     void aStopKeepsThePositionUnlessNothingIsSaved(RedisGroup.Persistence persistence) throws Exception {

@@ -138,6 +138,12 @@ class RedisUnloadedFilesTest {
         }
         assertWaitsBecauseOf(n2, "manifest");
         group.attach(n2.start());
+        for (int rewrites = 0; rewrites < 3; rewrites++) {
+            group.call(n2, "BGREWRITEAOF");
+            Await.until("the rewrite ends", () -> group.info(n2, "aof_rewrite_in_progress").equals("0"));
+        }
+        assertThat(Installation.run("find", n2.disk.resolve("appendonlydir.before-fci"), "-type", "f", "-links", "+1",
+                "-size", "+0")).isEmpty();
         assertThat(Installation.run("grep", "-rl", "replicated", n2.disk)).contains("appendonlydir.before-fci/");
     }
 
