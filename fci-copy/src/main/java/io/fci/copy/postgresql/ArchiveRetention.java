@@ -38,7 +38,7 @@ final class ArchiveRetention {
         var candidates = spool.candidates(needed);
         // The server keeps the newest segments anyway.
         long safeFrom = candidates.stream().mapToLong(WalFiles.Segment::number).max().orElse(0)
-                - PgArchive.keptSegments(layout, wal) / 2;
+                - PgArchive.safeSegments(layout, wal);
         spool.copy(candidates.stream().filter(segment -> segment.number() < safeFrom).toList());
         if (primary.filter(each -> each.primary().term() == newest).isPresent() && timelines.fork(newest).isPresent()) {
             spool.keepOnly(needed);

@@ -41,7 +41,7 @@ final class DivergedWal {
             if (!segments.isEmpty() && (certain || endsAfter(fork))) {
                 save("%08X-%016X-%s".formatted(fork.term(), fork.offset(), dataId), segments);
             }
-        } catch (IOException e) {
+        } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }

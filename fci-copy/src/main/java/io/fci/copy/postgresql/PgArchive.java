@@ -53,6 +53,14 @@ final class PgArchive {
         return (PgFixedSettings.walKeepMegabytes(layout.walLimitMegabytes()) << 20) / wal.segmentBytes();
     }
 
+    /// How many of the newest segments need no place in the spool. None if the [PgWalGuard] may soon keep less.
+    static long safeSegments(PgLayout layout, WalFiles wal) throws IOException {
+        var volume = Files.getFileStore(layout.wal());
+        long kept = keptSegments(layout, wal);
+        long reserve = WalBudget.largestReserve(volume.getTotalSpace());
+        return volume.getUsableSpace() < reserve + 2 * kept * wal.segmentBytes() ? 0 : kept / 2;
+    }
+
     void adopted() {
         adopted = true;
     }
@@ -102,7 +110,7 @@ final class PgArchive {
             // The successor has the newest segments, and a rewind may need them here.
             long bound = backlog.isEmpty()
                     ? 0
-                    : Math.min(redo.get().number(), backlog.getLast().number() + 1 - keptSegments(layout, files) / 2);
+                    : Math.min(redo.get().number(), backlog.getLast().number() + 1 - safeSegments(layout, files));
             long reserved = PgSlots.oldestOfUsers(layout.data()) / files.segmentBytes();
             spool.move(backlog.stream().filter(segment -> segment.number() < Math.min(bound, reserved)).toList());
         }

@@ -30,11 +30,12 @@ record PgClone(PgDriver driver, PgPrimaryAccess access, PgSource source, PgRepla
         for (var need : needs().entrySet()) {
             var store = Files.getFileStore(HostMounts.existing(need.getKey()));
             long old = erasable.getOrDefault(device(need.getKey()), 0L);
-            if (device(need.getKey()).equals(device(driver.layout.spool()))) {
-                driver.archive().makeRoom(need.getValue() - old - store.getUsableSpace());
-            }
+            // Diverged WAL goes first, because the spool may have the only copy of acknowledged commits.
             if (device(need.getKey()).equals(device(driver.layout.home()))) {
                 driver.divergedWal.makeRoom(need.getValue() - old - store.getUsableSpace());
+            }
+            if (device(need.getKey()).equals(device(driver.layout.spool()))) {
+                driver.archive().makeRoom(need.getValue() - old - store.getUsableSpace());
             }
             long free = store.getUsableSpace();
             if (free + old < need.getValue()) {

@@ -70,7 +70,7 @@ final class PgPromotion implements PgStage {
             throw new CopyFailure("PostgreSQL did not take the timeline " + lead.term());
         }
         server.markAsStandby();
-        driver.role().ensure(session);
+        driver.role().ensureExists(session);
         DeclaredSlots.dropUnprotected(driver.layout, session, goal.postgres());
         var sizes = session.row("select wal_block_size, bytes_per_wal_segment from pg_control_init()");
         return driver.enter(new PgPrimary(driver, lead, fork.get(),

@@ -147,6 +147,9 @@ final class PgRebuild implements PgStage {
         }
         // The stale copy may have the primary's damaged pages intact.
         boolean setsAside = damaged && driver.data().id().isPresent();
+        if (setsAside) {
+            replacement.requireRoomToSetAside("an older copy of the primary's damaged data");
+        }
         if (rewinds) {
             rewind(source, replacement, hostFiles);
         } else {

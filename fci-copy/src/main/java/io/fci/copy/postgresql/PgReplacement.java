@@ -84,9 +84,15 @@ final class PgReplacement {
                         + " is not part of this copy; move PostgreSQL's files out of " + volume.directory());
             }
         }
-        if (other && layout.isPinned()
+        if (other) {
+            requireRoomToSetAside("other data");
+        }
+    }
+
+    void requireRoomToSetAside(String what) throws IOException {
+        if (layout.isPinned()
                 && 2 * PgData.size(layout.entries()) > Files.getFileStore(layout.home()).getUsableSpace()) {
-            throw new IOException(layout.data() + " holds other data, which is too large to set aside in "
+            throw new IOException(layout.data() + " holds " + what + ", which is too large to set aside in "
                     + layout.home() + "; move it away");
         }
     }

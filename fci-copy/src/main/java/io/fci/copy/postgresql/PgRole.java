@@ -54,6 +54,18 @@ final class PgRole {
         return mac.doFinal(message);
     }
 
+    /// Like [#ensure], but a repair that the server refuses, as through an event trigger, does not prevent a failover.
+    void ensureExists(PgSession session) throws IOException {
+        try {
+            ensure(session);
+        } catch (PgSession.Rejected e) {
+            if (session.query(STATE).isEmpty()) {
+                throw e;
+            }
+            System.err.println("fci-copy: cannot repair the role " + NAME + ": " + e.getMessage());
+        }
+    }
+
     /// Creates the role on a primary, or repairs whatever would prevent its next login, clone or rewind. Open
     /// connections would hide that until a failover.
     void ensure(PgSession session) throws IOException {

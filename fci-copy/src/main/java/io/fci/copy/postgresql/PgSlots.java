@@ -30,8 +30,9 @@ final class PgSlots {
         create(session, lead);
     }
 
-    /// Moves the slots that retain too much WAL to the present position. A slot is left alone if commits or logical
-    /// senders wait for it, or if the server needs the same WAL for its last checkpoint.
+    /// Drops the slots that retain too much WAL. A slot is left alone if commits or logical senders wait for it, or if
+    /// the server needs the same WAL for its last checkpoint. Their names stay taken until the session ends, because a
+    /// standby that reconnected before the checkpoint would move its slot back.
     ///
     /// @param maxBytes for a standby that is not connected
     /// @param maxStreamingBytes for one that is
@@ -47,8 +48,9 @@ final class PgSlots {
                     coalesce(current_setting('synchronized_standby_slots', true), ''), ','))"""
                 .formatted(PgPrimaryAccess.SLOT_PREFIX, maxStreamingBytes, maxBytes);
         session.query("select pg_terminate_backend(active_pid, 1000)" + excessive + " and active");
-        return session.query("select slot_name, pg_replication_slot_advance(slot_name, pg_current_wal_flush_lsn())"
-                + excessive + " and not active").stream().map(List::getFirst).toList();
+        return session.query("select slot_name, pg_drop_replication_slot(slot_name),"
+                + " pg_create_physical_replication_slot(slot_name, false, true)" + excessive + " and not active")
+                .stream().map(List::getFirst).toList();
     }
 
     private static String names(CopyGoal.Lead lead) {

@@ -41,6 +41,11 @@ final class UnknownFiles {
             if (hostFiles.stream().anyMatch(path -> !path.equals(layout.data()) && file.startsWith(path))) {
                 continue;
             }
+            if (!Files.isWritable(file.getParent())
+                    || (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS) && !Files.isWritable(file))) {
+                throw new IOException("a rebuild cannot move " + file + "; give it and its directory to "
+                        + PgServer.USER + ", or move it out of " + layout.data());
+            }
             var name = layout.data().relativize(file);
             if (canLink(file)) {
                 PgHostFiles.link(file, pending.resolve(name));

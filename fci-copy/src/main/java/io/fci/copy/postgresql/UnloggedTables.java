@@ -41,10 +41,16 @@ final class UnloggedTables {
             }
         }
         listings = next;
-        // The init fork of an index or a sequence is not empty.
-        return (int) next.values().stream().flatMap(listing -> listing.tables().stream())
-                .filter(table -> table.toFile().length() > 0 && Path.of(table + "_init").toFile().length() == 0)
-                .count();
+        return next.values().stream().mapToInt(listing -> count(listing.tables())).sum();
+    }
+
+    /// The init fork of an index or a sequence is not empty. Without a table, all are sequences, whose values are in
+    /// the server's memory.
+    private static int count(List<Path> relations) {
+        var tables = relations.stream().filter(each -> Path.of(each + "_init").toFile().length() == 0).toList();
+        return tables.isEmpty()
+                ? relations.size()
+                : (int) tables.stream().filter(table -> table.toFile().length() > 0).count();
     }
 
     private Listing list(Path database) throws IOException {

@@ -9,7 +9,11 @@ record WalBudget(long walBytes, long freeBytes, long reserveBytes) {
 
     /// Only a checkpoint removes WAL, so the reserve has to last until one has finished.
     static long reserve(long volumeBytes, long maxWalBytes) {
-        return Math.min(volumeBytes / 10, Math.max(MIN_RESERVE_BYTES, 2 * maxWalBytes));
+        return Math.min(largestReserve(volumeBytes), Math.max(MIN_RESERVE_BYTES, 2 * maxWalBytes));
+    }
+
+    static long largestReserve(long volumeBytes) {
+        return volumeBytes / 10;
     }
 
     long bytes() {

@@ -33,6 +33,15 @@ class PgLocalStateTest {
     }
 
     @Test
+    void anUnloggedSequenceCountsUnlessATableMayOwnIt() throws Exception {
+        group.start(n1);
+        group.sql(n1, "create unlogged sequence public.tickets");
+        await(n1, "has an unlogged sequence", LocalState::unloggedTables);
+        group.sql(n1, "create unlogged table public.staging (n serial); drop sequence public.tickets");
+        await(n1, "has only an empty table", local -> !local.unloggedTables());
+    }
+
+    @Test
     void aLogicalSlotIsReportedAndOutlastsARestartInPlace() throws Exception {
         PgGroup.set(n1, "wal_level = logical");
         group.start(n1);

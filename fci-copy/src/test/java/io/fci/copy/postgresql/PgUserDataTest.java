@@ -15,6 +15,7 @@ import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -167,6 +168,24 @@ class PgUserDataTest {
         var first = new WalFiles(set, PgTemplate.SEGMENT_BYTES);
         assertThat(Installation.attempt(PgTemplate.BIN.resolve("pg_waldump"), "--rmgr=LogicalMessage",
                 first.file(first.segmentsIn(set).getFirst())).output()).contains("unsent");
+    }
+
+    @Test
+    void aRebuildWaitsForADirectoryThatItCannotEmpty() throws Exception {
+        group.start(n1, n2);
+        var id = n2.dataId();
+        var backup = Files.createDirectory(PgGroup.layout(n2).data().resolve("backup"));
+        Files.writeString(backup.resolve("dump.sql"), "mine");
+        Files.setPosixFilePermissions(backup, PosixFilePermissions.fromString("r-xr-xr-x"));
+
+        n2.orderDiscarding(id, group.follow());
+        n2.await("names the file", status -> status.details().note().contains("dump.sql"));
+        assertThat(PgGroup.layout(n2).data().resolve("global/pg_control")).exists();
+
+        Files.setPosixFilePermissions(backup, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Installation.giveToUser(backup);
+        n2.awaitIdOtherThan(id);
+        assertThat(backup.resolve("dump.sql")).hasContent("mine");
     }
 
     @Test
