@@ -85,7 +85,7 @@ public final class PrimaryChoice {
     }
 
     /// A planned start on the last primary's node keeps that host's slots and access rules, so it waits for that copy
-    /// for as long as it is starting.
+    /// for as long as it is starting, unless its volume hangs.
     public static boolean awaitsLastPrimary(State state, Group group) {
         var target = group.deferredStart().flatMap(RequirementState.DeferredStart::target);
         if (!Feature.RESTARTS_IN_PLACE.isIn(state) || target.isEmpty() || !target.equals(group.lastOwner())) {
@@ -96,7 +96,9 @@ public final class PrimaryChoice {
                         && state.operation(group.operation().orElse(-1)).filter(operation -> operation.isRunning()
                                 && operation.kind() == Operation.Kind.ONLINE
                                 && operation.cause() == Operation.Cause.REQUESTED).isPresent());
-        return planned && state.node(target.get()).filter(Node::reports).isPresent()
+        boolean stalled = group.replication().copy(target.get()).report()
+                .filter(last -> last.details().volume() == CopyReport.Volume.STALLED).isPresent();
+        return planned && !stalled && state.node(target.get()).filter(Node::reports).isPresent()
                 && ChildGroups.on(state, group, target.get())
                         .filter(child -> ChildGroups.isExpected(state, child) && CopyStates.failure(child).isEmpty()
                                 && (CopyStates.offer(state, group, target.get()).isEmpty()
