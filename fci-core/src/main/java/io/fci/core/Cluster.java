@@ -45,6 +45,7 @@ import io.fci.core.rules.AccessRules;
 import io.fci.core.rules.ChildCommands;
 import io.fci.core.rules.ChildRules;
 import io.fci.core.rules.ClusterRules;
+import io.fci.core.rules.CollationRules;
 import io.fci.core.rules.CopyRules;
 import io.fci.core.rules.DrainRules;
 import io.fci.core.rules.FencingRules;
@@ -135,6 +136,7 @@ public final class Cluster {
             var before = turn.state();
             var command = RequestRules.rebased(before, proposal.command());
             ChildCommands.check(before, command);
+            CollationRules.discard(turn, proposal);
             run(turn, command);
             ProbeRules.settle(before, turn, command);
             WaitingGroups.settle(turn);

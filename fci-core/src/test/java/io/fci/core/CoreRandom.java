@@ -13,6 +13,7 @@ import io.fci.core.state.AddressRouting;
 import io.fci.core.state.AdoptionTerms;
 import io.fci.core.state.ClusterSetting;
 import io.fci.core.state.ClusterSettings;
+import io.fci.core.state.CollationVersions;
 import io.fci.core.state.Conditions;
 import io.fci.core.state.Copy;
 import io.fci.core.state.CopyFacts;
@@ -646,7 +647,8 @@ public final class CoreRandom {
                 new Replication.Term(natural(), text(), maybe(this::position), maybe(this::nodeName),
                         maybe(this::finalPosition)),
                 new Replication.Secret(text()), maybe(this::adoption), maybeNatural(),
-                maybe(() -> of(Replication.Restart.values())), maybe(this::position), flag());
+                maybe(() -> of(Replication.Restart.values())), maybe(this::position), flag(),
+                new CollationVersions(text(), text()));
     }
 
     private AdoptionTerms adoption() {
@@ -658,7 +660,9 @@ public final class CoreRandom {
                 new TreeSet<>(some(() -> of(CopyFacts.Fault.values()))), text(),
                 maybe(() -> new FormerData(text(), position(), some(this::position), flag())),
                 new CopyFacts.Settings(natural(), some(this::text)),
-                flag() ? LocalState.NONE : new LocalState(flag(), some(this::text), text()));
+                flag()
+                        ? LocalState.NONE
+                        : new LocalState(flag(), some(this::text), text(), new CollationVersions(text(), text())));
     }
 
     private SortedSet<LocalState.Kind> discard() {

@@ -6,6 +6,7 @@ import io.fci.copy.driver.CopyObservation;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.PostgresAccess;
 import io.fci.core.replication.PostgresGoal;
+import io.fci.core.state.CollationVersions;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.PostgresSettings;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
 final class PgHealth {
     private static final long INTERVAL_MILLIS = 2_000;
     private static final int CHECKS_PER_CERTIFICATE = 5;
+    private static final int CHECKS_PER_COLLATIONS = 5;
     private static final int MAX_ARCHIVE_FAILURES = 3;
     private static final String OUT_OF_TRANSACTION_IDS = "54000";
     private static final Set<String> UNREADABLE_FILE = Set.of("58P01", "42501");
@@ -43,10 +45,13 @@ final class PgHealth {
     private volatile Findings findings = new Findings();
     private volatile String configuration = "";
     private volatile String accessRules = "";
+    private volatile Optional<CollationVersions> collations = Optional.empty();
     private volatile PostgresGoal goal;
     private final AtomicLong commits = new AtomicLong();
     private int archiveFailures;
     private int checks;
+    private int collationChecks;
+    private CollationVersions comparedCollations = CollationVersions.NONE;
     private Optional<String> certificate = Optional.empty();
 
     /// Of one check, which alone changes them.
@@ -84,6 +89,15 @@ final class PgHealth {
         goal = next;
     }
 
+    /// A standby calls this before its first report, because a failover may follow at once.
+    void requireCollations() throws IOException, InterruptedException {
+        if (collations.isEmpty()) {
+            var versions = PgCollations.versions(server.session());
+            collations = collations.or(() -> Optional.of(versions));
+        }
+        driver.seen.local = driver.seen.local.withCollations(collations.orElseThrow());
+    }
+
     /// Adds its findings.
     void describe(CopyObservation seen) throws IOException, CopyFailure {
         if (job.isDone()) {
@@ -94,7 +108,7 @@ final class PgHealth {
         seen.faults.addAll(found.faults);
         seen.remarks = String.join("; ", found.remarks);
         seen.configuration = configuration;
-        seen.local = seen.local.withAccessRules(accessRules);
+        seen.local = seen.local.withAccessRules(accessRules).withCollations(collations.orElse(CollationVersions.NONE));
         seen.note = seen.note.isEmpty() ? String.join("; ", found.notes) : seen.note;
         walGuard.describe(seen);
     }
@@ -166,7 +180,6 @@ final class PgHealth {
             inspectSlots(session, lead.isPresent(), found);
             if (lead.isPresent()) {
                 inspectPrimary(session, found);
-                driver.role().ensure(session);
                 PgSlots.maintain(session, lead.get());
             }
             PgVersions.untested(Integer.parseInt(session.row("show server_version_num").getFirst()) / 10_000)
@@ -175,6 +188,9 @@ final class PgHealth {
                 found.faults.add(CopyFacts.Fault.DAMAGED_PAGES);
                 found.remarks.add(damage);
             });
+            if (lead.isPresent()) {
+                driver.role().ensure(session);
+            }
         } catch (IOException e) {
             found.notes.add(e.getMessage());
         }
@@ -185,8 +201,17 @@ final class PgHealth {
         }
         try {
             maintainConfiguration(session, found);
+            inspectCollations(session);
         } catch (IOException e) {
             found.notes.add(e.getMessage());
+        }
+    }
+
+    private void inspectCollations(PgSession session) throws IOException {
+        var required = goal.collations();
+        if (collationChecks++ % CHECKS_PER_COLLATIONS == 0 || !required.equals(comparedCollations)) {
+            collations = Optional.of(PgCollations.relevant(server, session, required));
+            comparedCollations = required;
         }
     }
 

@@ -109,6 +109,11 @@ final class PgServer {
         }
     }
 
+    /// Only the user's own rules admit FCI to other databases than `postgres`. Thread-safe.
+    PgSession connectTo(String database) throws IOException {
+        return new PgSession(layout.home().resolve(".s.PGSQL." + port), USER, database, false, TIMEOUT);
+    }
+
     /// Thread-safe.
     void reloadRules() throws IOException, InterruptedException {
         if (config.writeRules()) {

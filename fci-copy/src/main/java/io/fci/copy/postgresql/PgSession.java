@@ -71,10 +71,14 @@ final class PgSession implements AutoCloseable {
 
     /// @param sender as a WAL sender, which runs SQL too, and does not count towards `max_connections`
     PgSession(Path socket, String user, boolean sender, Duration timeout) throws IOException {
+        this(socket, user, "postgres", sender, timeout);
+    }
+
+    PgSession(Path socket, String user, String database, boolean sender, Duration timeout) throws IOException {
         this.sender = sender;
         connection = new LocalConnection(socket, timeout);
-        var parameters = ("user\0" + user + "\0database\0postgres\0application_name\0fci\0options\0" + OPTIONS + "\0"
-                + (sender ? "replication\0database\0" : "") + "\0").getBytes(UTF_8);
+        var parameters = ("user\0" + user + "\0database\0" + database + "\0application_name\0fci\0options\0" + OPTIONS
+                + "\0" + (sender ? "replication\0database\0" : "") + "\0").getBytes(UTF_8);
         try {
             connection.write(ByteBuffer.allocate(8 + parameters.length).putInt(8 + parameters.length).putInt(PROTOCOL)
                     .put(parameters).array());

@@ -117,6 +117,7 @@ final class PgStandby implements PgStage {
     }
 
     private boolean observe(long now) throws IOException, InterruptedException, CopyFailure {
+        driver.health().requireCollations();
         var columns = driver.server().session().row(STATUS);
         if (columns.get(8).equals("f")) {
             throw new CopyFailure("somebody has promoted this standby outside FCI");

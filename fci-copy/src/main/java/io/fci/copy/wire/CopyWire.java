@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
 import io.fci.core.state.CopyFacts;
+import io.fci.core.state.CopyPosition;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.FormerData;
@@ -157,7 +158,7 @@ public final class CopyWire {
         facts.faults().forEach(fault -> out.put("fault", fault.name()));
         out.putIfSet("generation", facts.settings().generation()).putAll("pending", facts.settings().pendingRestart());
         out.putIfSet("unlogged", facts.local().unloggedTables()).putAll("local_slot", facts.local().logicalSlots())
-                .put("access_rules", facts.local().accessRules());
+                .putIfSet("access_rules", facts.local().accessRules()).putCollations(facts.local().collations());
         if (!facts.remarks().isEmpty()) {
             out.put("remarks", facts.remarks());
         }
@@ -170,7 +171,7 @@ public final class CopyWire {
                         .collect(Collectors.toCollection(TreeSet::new)),
                 in.text("remarks"), former(in),
                 new CopyFacts.Settings(in.optionalNumber("generation").orElse(0), in.all("pending")),
-                new LocalState(in.flag("unlogged"), in.all("local_slot"), in.text("access_rules")));
+                new LocalState(in.flag("unlogged"), in.all("local_slot"), in.text("access_rules"), in.collations()));
     }
 
     private static void encode(FormerData data, WireFields out) {

@@ -34,7 +34,7 @@ public final class PostgresWire {
         if (goal.access().scope() != PostgresAccess.Scope.EVERY_ADDRESS) {
             out.put("scope", goal.access().scope());
         }
-        out.putAll("admit", goal.access().addresses());
+        out.putAll("admit", goal.access().addresses()).putCollations(goal.collations());
         return out.putAll("hba", settings.hba()).putIfSet("clone_rate", settings.cloneRateBytes())
                 .putIfSet("generation", goal.generation())
                 .putIfSet("defers", goal.defersSettings()).putIfSet("lowers", goal.lowersLimits())
@@ -60,6 +60,7 @@ public final class PostgresWire {
                         in.has("scope")
                                 ? PostgresAccess.Scope.valueOf(in.text("scope"))
                                 : PostgresAccess.Scope.EVERY_ADDRESS,
-                        in.all("admit")));
+                        in.all("admit")),
+                in.collations());
     }
 }

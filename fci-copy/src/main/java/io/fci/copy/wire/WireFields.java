@@ -2,6 +2,7 @@ package io.fci.copy.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fci.core.state.CollationVersions;
 import io.fci.core.state.CopyPosition;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -44,6 +45,10 @@ final class WireFields {
         return number == 0 ? this : put(key, number);
     }
 
+    WireFields putIfSet(String key, String text) {
+        return text.isEmpty() ? this : put(key, text);
+    }
+
     WireFields putAll(String key, List<String> list) {
         list.forEach(value -> put(key, value));
         return this;
@@ -51,6 +56,14 @@ final class WireFields {
 
     WireFields putPosition(String key, CopyPosition position) {
         return put(key + "_term", position.term()).put(key, position.offset());
+    }
+
+    WireFields putCollations(CollationVersions versions) {
+        return putIfSet("libc", versions.libc()).putIfSet("icu", versions.icu());
+    }
+
+    CollationVersions collations() {
+        return new CollationVersions(text("libc"), text("icu"));
     }
 
     boolean has(String key) {

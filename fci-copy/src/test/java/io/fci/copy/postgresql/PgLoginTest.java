@@ -8,6 +8,7 @@ import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
 import io.fci.core.replication.PostgresAccess;
 import io.fci.core.replication.PostgresGoal;
+import io.fci.core.state.CollationVersions;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
 import io.fci.core.state.PostgresSettings;
@@ -30,6 +31,20 @@ class PgLoginTest {
     private final PgGroup group = new PgGroup();
     private final TestCopy n1 = group.addCopy();
     private final TestCopy n2 = group.addCopy();
+
+    @Test
+    void aRepairThatTheServerRefusesPreventsNoFailover() throws Exception {
+        group.start(n1, n2);
+        group.sql(n1, """
+                create function public.refuse() returns event_trigger language plpgsql as 'begin raise ''frozen''; end';
+                create event trigger frozen on ddl_command_start execute function public.refuse();
+                alter role fci_replication set work_mem = '8MB'""");
+        group.commit();
+        n1.crash();
+        group.promote(n2);
+        n2.await("reports the refusal", status -> status.details().note().contains("frozen"));
+        group.assertExactlyAcknowledgedRows(n2);
+    }
 
     @Test
     void thePrimaryRepairsItsRole() throws Exception {
@@ -57,7 +72,7 @@ class PgLoginTest {
     void aStandbyReportsTheServersThatAdmitNoNewLoginAndIsStillPromoted() throws Exception {
         var n3 = group.addCopy();
         n2.postgres = new PostgresGoal(PostgresSettings.NONE, 0, false, false, false, false, false, List.of(), "",
-                List.of(n3.address), PostgresAccess.UNRESTRICTED);
+                List.of(n3.address), PostgresAccess.UNRESTRICTED, CollationVersions.NONE);
         group.start(n1, n2, n3);
         var senders = new ArrayList<PgSession>();
         try {

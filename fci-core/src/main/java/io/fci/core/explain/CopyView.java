@@ -14,6 +14,7 @@ import io.fci.core.state.ResourceSpec;
 import io.fci.core.state.State;
 import io.fci.core.state.StopReason;
 import io.fci.core.state.SuspensionTerms;
+import io.fci.core.status.Collations;
 import io.fci.core.status.CopyFaults;
 import io.fci.core.status.CopySettings;
 import io.fci.core.status.CopyStates;
@@ -82,6 +83,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                         .map(names -> "restart pending for " + String.join(", ", names)),
                 Optional.of(owns ? PlannedLosses.ofSwitchover(state, group, Optional.empty()) : List.<Loss>of())
                         .filter(losses -> !losses.isEmpty()).map(losses -> Wording.of(MessageCode.SWITCHOVER_WOULD.of(MessageCode.CLAUSES.join(losses.stream().map(Loss::what).toList())))),
+                Collations.difference(state, group, node).map(why -> "it " + Wording.of(why)),
                 ignoredFields(group).filter(_ -> owns),
                 rebuildWaits.map(why -> "its rebuild waits, because " + Wording.of(why)),
                 copy.reason().filter(why -> !why.is(MessageCode.COPY_ASYNCHRONOUS)).map(why -> "dropped because "

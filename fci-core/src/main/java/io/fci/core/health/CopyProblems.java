@@ -6,6 +6,7 @@ import io.fci.core.state.Group;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
+import io.fci.core.status.Collations;
 import io.fci.core.status.CopyFaults;
 import io.fci.core.status.PlannedLosses;
 import io.fci.core.wording.Wording;
@@ -22,6 +23,14 @@ final class CopyProblems {
         var problems = new ArrayList<Problem>();
         for (var node : group.replication().copies().keySet()) {
             CopyFaults.current(state, group, node).ifPresent(report -> add(problems, group, node, report));
+            Collations.difference(state, group, node).ifPresent(why -> problems.add(new Problem(
+                    ProblemCode.COLLATION_DIFFERS, Problem.Subject.of(group.name()), Problem.UNKNOWN,
+                    "the copy of " + group.name() + " on " + node + " " + Wording.of(why),
+                    "restore those versions on " + node + "; or stop the clients, run 'fci "
+                            + (group.owner().isPresent()
+                                    ? "move " + group.name()
+                                    : "online " + group.name() + " --node")
+                            + " " + node + " --discard collation_versions', and reindex")));
         }
         for (var node : PlannedLosses.withOtherRules(state, group)) {
             problems.add(new Problem(ProblemCode.ACCESS_RULES_DIFFER, Problem.Subject.of(group.name()), Problem.UNKNOWN,

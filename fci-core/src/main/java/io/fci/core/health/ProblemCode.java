@@ -90,6 +90,9 @@ public enum ProblemCode {
     /// A standby has other [access rules](postgresql.md#planned-changes) than the primary, so a failover to it would
     /// admit other clients.
     ACCESS_RULES_DIFFER(Severity.WARNING),
+    /// A copy has [another version of glibc or ICU](postgresql-procedures.md#operating-system-upgrade) than the last
+    /// primary, so it is not promoted and serves no reads.
+    COLLATION_DIFFERS(Severity.WARNING),
     /// A standby cannot open a new connection to the primary or to another standby, so commits could stop after a
     /// failover.
     REPLICATION_LOGIN_FAILS(Severity.WARNING),

@@ -39,6 +39,8 @@ public record Finding(Rule rule, Message words, String remedy) {
         NO_COMPLETE_COPY(true),
         /// Its copy should have every commit, but is not ready to be promoted yet.
         COPY_STARTING(true),
+        /// Its copy sorts text with other library versions than the last primary did.
+        COLLATION_DIFFERS(true),
         /// A resource of the group is, or may be, active outside the group on one of its possible owners.
         ACTIVE_OUTSIDE_GROUP(true),
         /// It runs a group that must not run beside this one.

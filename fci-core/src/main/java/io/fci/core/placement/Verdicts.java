@@ -15,6 +15,7 @@ import io.fci.core.state.Node;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.Ownership.Owned;
 import io.fci.core.state.State;
+import io.fci.core.status.Collations;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -62,6 +63,10 @@ public final class Verdicts {
         findings.addAll(RequirementResults.findings(state, node, group, spec));
         stored.filter(its -> its.spec().role().isPresent() && spec.mayRunOn(node.name()))
                 .flatMap(its -> CopyEligibility.finding(state, its, node)).ifPresent(findings::add);
+        stored.filter(its -> its.spec().role().isPresent())
+                .flatMap(its -> Collations.difference(state, its, node.name()))
+                .ifPresent(why -> findings.add(new Finding(Rule.COLLATION_DIFFERS,
+                        MessageCode.HAS_OTHER_COLLATIONS.of(why), "")));
         neighbour(state, node, group, spec).ifPresent(other -> findings.add(new Finding(
                 spec.apart().soft() ? Rule.BESIDE : Rule.APART, (isOn(node, other)
                         ? MessageCode.RUNS_APART

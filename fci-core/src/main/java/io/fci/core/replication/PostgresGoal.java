@@ -1,6 +1,7 @@
 package io.fci.core.replication;
 
 import io.fci.core.state.AdoptionTerms;
+import io.fci.core.state.CollationVersions;
 import io.fci.core.state.Copy;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.EventCode;
@@ -12,6 +13,7 @@ import io.fci.core.state.PostgresSettings;
 import io.fci.core.state.Replicated;
 import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
+import io.fci.core.status.Collations;
 import io.fci.core.status.CopySettings;
 import io.fci.core.status.CopyStates;
 import java.util.List;
@@ -27,9 +29,10 @@ import java.util.List;
 /// @param members the other nodes of the set, if logical slots have to wait for them
 /// @param address of this node, if its certificate is verified
 /// @param standbys the addresses of the other standbys to which this one has to be able to connect
+/// @param collations the versions that a copy needs to be promoted
 public record PostgresGoal(PostgresSettings settings, long generation, boolean defersSettings, boolean lowersLimits,
         boolean losesCommits, boolean reusesData, boolean wasMember, List<String> members, String address,
-        List<String> standbys, PostgresAccess access) {
+        List<String> standbys, PostgresAccess access, CollationVersions collations) {
     public static final PostgresGoal NONE = forCheck(PostgresSettings.NONE, false, "");
 
     public PostgresGoal {
@@ -40,12 +43,17 @@ public record PostgresGoal(PostgresSettings settings, long generation, boolean d
     public PostgresGoal(PostgresSettings settings, long generation, boolean defersSettings, boolean lowersLimits,
             boolean losesCommits, boolean reusesData, boolean wasMember, List<String> members, String address) {
         this(settings, generation, defersSettings, lowersLimits, losesCommits, reusesData, wasMember, members, address,
-                List.of(), PostgresAccess.UNRESTRICTED);
+                List.of(), PostgresAccess.UNRESTRICTED, CollationVersions.NONE);
     }
 
     public PostgresGoal with(PostgresAccess next) {
         return new PostgresGoal(settings, generation, defersSettings, lowersLimits, losesCommits, reusesData, wasMember,
-                members, address, standbys, next);
+                members, address, standbys, next, collations);
+    }
+
+    public PostgresGoal with(CollationVersions next) {
+        return new PostgresGoal(settings, generation, defersSettings, lowersLimits, losesCommits, reusesData, wasMember,
+                members, address, standbys, access, next);
     }
 
     /// For the check of a definition that is not stored yet.
@@ -70,7 +78,8 @@ public record PostgresGoal(PostgresSettings settings, long generation, boolean d
                         ? Sorted.without(replication.members(), self).keySet().stream().map(NodeName::value).toList()
                         : List.of(),
                 replicated.tls().isVerified() ? Node.Addresses.host(state.nodes().get(self).addresses().raft()) : "",
-                owns ? List.of() : otherStandbys(state, group, self), PostgresAccess.of(state, group, self));
+                owns ? List.of() : otherStandbys(state, group, self), PostgresAccess.of(state, group, self),
+                Collations.required(group));
     }
 
     private static List<String> otherStandbys(State state, Group group, NodeName self) {

@@ -97,6 +97,7 @@ public final class CopyRules {
                     .withVersion(turn.revision()).withAdoption(next.adoption().filter(AdoptionTerms::reuseStandbys));
             event(turn, Severity.INFO, EventCode.COPY_IN_SYNC, group, c.node(), MessageCode.COPY_ADOPTED);
         }
+        next = CollationRules.reported(group, next, c.node(), report);
         turn.put(group.withReplication(next.withTerm(SwitchoverRules.reported(turn, group, c.node(), report))));
         if ((report.phase() == Phase.REWINDING || report.phase() == Phase.CLONING)
                 && before.report().filter(last -> last.phase() == report.phase()).isEmpty()) {
@@ -112,6 +113,7 @@ public final class CopyRules {
         var pending = facts.settings().pendingRestart();
         var slots = facts.local().logicalSlots();
         return slots.size() > LocalState.MAX_SLOTS || facts.local().accessRules().length() > CopyReport.MAX_TEXT
+                || facts.local().collations().names().length() > CopyReport.MAX_TEXT
                 || pending.size() > CopyFacts.Settings.MAX_NAMES
                 || Stream.concat(pending.stream(), slots.stream()).anyMatch(name -> name.length() > CopyReport.MAX_TEXT)
                 || facts.remarks().length() > CopyFacts.MAX_REMARKS || facts.former().filter(

@@ -219,6 +219,8 @@ public enum EventCode {
     COPY_KEPT,
     /// The next primary of an asynchronous group lacks acknowledged writes. Severity: warning.
     WRITES_LOST,
+    /// An operator lets a copy with other collation versions take over. Severity: warning.
+    COLLATION_CHANGE_ACCEPTED,
     /// A copy's volume or server has a fault that a restart would not repair. Severity: warning.
     COPY_IMPAIRED,
     /// A request stops the last running copy of a group without persistence. Severity: warning.

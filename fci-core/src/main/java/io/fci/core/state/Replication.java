@@ -18,12 +18,13 @@ import java.util.TreeMap;
 ///        ID, so only its position shows what it lacks
 /// @param unrestricted the PostgreSQL of a group from before [Feature#RESTRICTED_ACCESS] ignores the hosts'
 ///        `listen_addresses`. This is no part of the definition, which may be applied again
+/// @param collations those of the last primary, under which the indexes are valid
 public record Replication(SortedMap<NodeName, Copy> copies, long version, Term term, Secret secret,
         Optional<AdoptionTerms> adoption, OptionalLong rollout, Optional<Restart> restart,
-        Optional<CopyPosition> acknowledged, boolean unrestricted) {
+        Optional<CopyPosition> acknowledged, boolean unrestricted, CollationVersions collations) {
     public static final Replication NONE = new Replication(Sorted.empty(), 0,
             Term.of(0, ""), Secret.NONE, Optional.empty(), OptionalLong.empty(), Optional.empty(),
-            Optional.empty(), false);
+            Optional.empty(), false, CollationVersions.NONE);
 
     public Replication {
         copies = Sorted.copyOf(copies);
@@ -116,38 +117,52 @@ public record Replication(SortedMap<NodeName, Copy> copies, long version, Term t
 
     public Replication with(NodeName node, Copy copy) {
         return new Replication(copy.equals(Copy.NONE) ? Sorted.without(copies, node) : Sorted.with(copies, node, copy),
-                version, term, secret, adoption, rollout, restart, acknowledged, unrestricted);
+                version, term, secret, adoption, rollout, restart, acknowledged, unrestricted,
+                collations);
     }
 
     public Replication withVersion(long revision) {
-        return new Replication(copies, revision, term, secret, adoption, rollout, restart, acknowledged, unrestricted);
+        return new Replication(copies, revision, term, secret, adoption, rollout, restart, acknowledged, unrestricted,
+                collations);
     }
 
     public Replication withTerm(Term next) {
-        return new Replication(copies, version, next, secret, adoption, rollout, restart, acknowledged, unrestricted);
+        return new Replication(copies, version, next, secret, adoption, rollout, restart, acknowledged, unrestricted,
+                collations);
     }
 
     public Replication withSecret(Secret next) {
-        return new Replication(copies, version, term, next, adoption, rollout, restart, acknowledged, unrestricted);
+        return new Replication(copies, version, term, next, adoption, rollout, restart, acknowledged, unrestricted,
+                collations);
     }
 
     public Replication withAdoption(Optional<AdoptionTerms> next) {
-        return new Replication(copies, version, term, secret, next, rollout, restart, acknowledged, unrestricted);
+        return new Replication(copies, version, term, secret, next, rollout, restart, acknowledged, unrestricted,
+                collations);
     }
 
     public Replication withRollout(OptionalLong operation) {
-        return new Replication(copies, version, term, secret, adoption, operation, restart, acknowledged, unrestricted);
+        return new Replication(copies, version, term, secret, adoption, operation, restart, acknowledged, unrestricted,
+                collations);
     }
 
     public Replication withRestart(Optional<Restart> round) {
-        return new Replication(copies, version, term, secret, adoption, rollout, round, acknowledged, unrestricted);
+        return new Replication(copies, version, term, secret, adoption, rollout, round, acknowledged, unrestricted,
+                collations);
     }
 
     public Replication withAcknowledged(Optional<CopyPosition> position) {
-        return new Replication(copies, version, term, secret, adoption, rollout, restart, position, unrestricted);
+        return new Replication(copies, version, term, secret, adoption, rollout, restart, position, unrestricted,
+                collations);
     }
 
     public Replication asUnrestricted() {
-        return new Replication(copies, version, term, secret, adoption, rollout, restart, acknowledged, true);
+        return new Replication(copies, version, term, secret, adoption, rollout, restart, acknowledged, true,
+                collations);
+    }
+
+    public Replication withCollations(CollationVersions next) {
+        return new Replication(copies, version, term, secret, adoption, rollout, restart, acknowledged, unrestricted,
+                next);
     }
 }

@@ -59,7 +59,8 @@ public final class CopyStates {
         return isCurrentStandby(state, group, node)
                 && (!keepsLastWrites(state, group) || group.replication().copy(node).standing().isRecent())
                 && !report(state, group, node).orElseThrow().details().facts().has(CopyFacts.Fault.ADMITS_NO_CLIENTS)
-                && !hasFault(state, group, node, CopyFacts.Fault.DATA_UNREADABLE);
+                && !hasFault(state, group, node, CopyFacts.Fault.DATA_UNREADABLE)
+                && Collations.difference(state, group, node).isEmpty();
     }
 
     /// The node whose copy may still act as the primary, although the group has no owner.

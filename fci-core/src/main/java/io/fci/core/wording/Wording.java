@@ -138,12 +138,19 @@ public final class Wording {
                         + " acknowledged write";
             case REFUSE_PLANNED_LOSS -> "this would {0}; or accept the loss with 'discard' in the group's definition";
             case SWITCHOVER_WOULD -> "a planned switchover would {0}";
-            case LOSES_UNLOGGED_TABLES -> "empty the unlogged tables of {0}: make them logged, or truncate them";
+            case LOSES_UNLOGGED_TABLES ->
+                "empty the unlogged tables of {0}: make them and any unlogged sequences logged,"
+                        + " or truncate them";
             case LOSES_LOGICAL_SLOTS ->
                 "leave the logical slots of {0} ({1}) behind on {2}: declare them under 'slots',"
                         + " or keep the primary there, as 'fci restart {0} --in-place' does";
             case CHANGES_ACCESS_RULES -> "change the access rules of {0}: make pg_hba.conf and pg_ident.conf on {1}"
                     + " equal to those on {2}";
+            case SORTS_DIFFERENTLY -> "sorts text with {0}, but the indexes were built with {1}";
+            case HAS_OTHER_COLLATIONS -> "has a copy that {0} ('fci move' and 'fci online' accept that with"
+                    + " --discard collation_versions; then reindex)";
+            case COLLATION_CHANGE_ACCEPTED -> "the next primary of {0} may sort text differently; rebuild the indexes"
+                    + " that were built with {1}";
             case COPY_CAUGHT_UP -> "the copy of {0} on {1} has caught up";
             case COPY_BEHIND -> "it was {0} behind";
             case COPY_KEPT -> "the copy of {0} on {1} may have writes that the one on {2} lacks, and is kept until it"

@@ -66,12 +66,16 @@ class PlannedLossTest {
         return new Command.BringOnline(DB, node, OptionalLong.empty());
     }
 
-    private static GroupSpec database(long walLimit, LocalState.Kind... discard) {
+    static GroupSpec database(long walLimit, LocalState.Kind... discard) {
         return ToyCluster.spec(new Replicated(
                 new Replicated.Postgresql("15/main", "", "", "", "postgres", walLimit,
                         new PostgresSettings(Sorted.empty(), List.of(), List.of(), 0, new TreeSet<>(List.of(discard))),
                         Replicated.Tls.UNVERIFIED),
                 new Replicated.Policy(A, OptionalInt.empty(), Replicated.Policy.STANDBY_TIMEOUT_MILLIS, false)));
+    }
+
+    private static LocalState local(boolean unloggedTables, List<String> slots, String rules) {
+        return LocalState.NONE.withUnloggedTables(unloggedTables).withLogicalSlots(slots).withAccessRules(rules);
     }
 
     static Stream<Command> switchovers() {
@@ -92,7 +96,7 @@ class PlannedLossTest {
     }
 
     private void startWithEverything(GroupSpec spec) {
-        start(spec, new LocalState(true, List.of("feed"), "more"));
+        start(spec, local(true, List.of("feed"), "more"));
     }
 
     private static void assertRefused(Outcome outcome, String kinds) {
@@ -161,7 +165,7 @@ class PlannedLossTest {
         cluster.apply(drain());
         cluster.runFor(5_000);
         var successor = cluster.owner(DB).orElseThrow();
-        cluster.hosts.get(successor).copy.local = new LocalState(true, List.of(), "");
+        cluster.hosts.get(successor).copy.local = local(true, List.of(), "");
         cluster.runFor(1_000);
 
         cluster.apply(new Command.ResumeNode(A, Command.ResumeNode.Back.RETURN));
@@ -171,7 +175,7 @@ class PlannedLossTest {
 
     @Test
     void anOfflineGroupStartsWhereItsSlotsAre() {
-        start(database(0), new LocalState(false, List.of("feed"), "usual"));
+        start(database(0), local(false, List.of("feed"), "usual"));
         cluster.apply(OFFLINE);
         cluster.runFor(3_000);
         assertRefused(cluster.apply(online(Optional.of(B))), "logical_slots");
@@ -185,7 +189,7 @@ class PlannedLossTest {
 
     @Test
     void anOfflineGroupDoesNotStartElsewhereBecauseItsLastNodeIsDown() {
-        start(database(0), new LocalState(false, List.of("feed"), "usual"));
+        start(database(0), local(false, List.of("feed"), "usual"));
         cluster.apply(OFFLINE);
         cluster.runFor(3_000);
         cluster.crash(A);
@@ -206,7 +210,7 @@ class PlannedLossTest {
     void aRestartInPlaceRestartsEveryCopyAndKeepsThePrimary(int copies, boolean asynchronous) {
         cluster.hosts.values().forEach(host -> host.copy.persistence = Optional.of(FinalPosition.Persistence.ALWAYS));
         start(ToyCluster.database(List.of(A, B, C).subList(0, copies), OptionalInt.empty(), asynchronous, 0),
-                new LocalState(false, List.of("feed"), "more"));
+                local(false, List.of("feed"), "more"));
         assertThat(cluster.commits()).isTrue();
         var starts = starts();
         cluster.watcher = (_, _) -> {

@@ -5,6 +5,7 @@ import static io.fci.consensus.codec.SpecCodec.NODE;
 
 import io.fci.core.command.Command;
 import io.fci.core.state.AdoptionTerms;
+import io.fci.core.state.CollationVersions;
 import io.fci.core.state.Copy;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyPosition;
@@ -28,7 +29,8 @@ final class ReplicationCodec {
         var term = replication.term();
         var out = StateProto.Replication.newBuilder().setVersion(replication.version()).setTerm(term.number())
                 .setRun(term.run()).setSecret(replication.secret().value())
-                .setUnrestricted(replication.unrestricted());
+                .setUnrestricted(replication.unrestricted()).setLibcVersion(replication.collations().libc())
+                .setIcuVersion(replication.collations().icu());
         term.fork().map(ReplicationCodec::encode).ifPresent(out::setFork);
         term.end().map(ReplicationCodec::encode).ifPresent(out::setEnd);
         replication.adoption().map(ReplicationCodec::encode).ifPresent(out::setAdoption);
@@ -66,7 +68,7 @@ final class ReplicationCodec {
                 at.optional("restart", in.hasRestart(), in.getRestart(),
                         (name, place) -> place.made(() -> Replication.Restart.valueOf(name))),
                 at.optional("acknowledged", in.hasAcknowledged(), in.getAcknowledged(), ReplicationCodec::decode),
-                in.getUnrestricted());
+                in.getUnrestricted(), new CollationVersions(in.getLibcVersion(), in.getIcuVersion()));
     }
 
     private static Copy decode(StateProto.Replication.Copy in, At at) {
@@ -185,7 +187,8 @@ final class ReplicationCodec {
         out.setRemarks(facts.remarks()).setSettingsGeneration(facts.settings().generation())
                 .addAllPendingRestart(facts.settings().pendingRestart())
                 .setUnloggedTables(facts.local().unloggedTables()).addAllLogicalSlots(facts.local().logicalSlots())
-                .setAccessRules(facts.local().accessRules());
+                .setAccessRules(facts.local().accessRules()).setLibcVersion(facts.local().collations().libc())
+                .setIcuVersion(facts.local().collations().icu());
         details.end().map(ReplicationCodec::encode).ifPresent(out::setEnd);
         report.offer().ifPresent(offer -> out.getOfferBuilder().setPosition(encode(offer.position()))
                 .setHighestTerm(offer.highestTerm()));
@@ -216,7 +219,8 @@ final class ReplicationCodec {
                 in.getRemarks(), at.optional("former", in.hasFormer(), in.getFormer(), FormerDataCodec::decode),
                 new CopyFacts.Settings(at.natural("settings_generation", in.getSettingsGeneration()),
                         in.getPendingRestartList()),
-                new LocalState(in.getUnloggedTables(), in.getLogicalSlotsList(), in.getAccessRules()));
+                new LocalState(in.getUnloggedTables(), in.getLogicalSlotsList(), in.getAccessRules(),
+                        new CollationVersions(in.getLibcVersion(), in.getIcuVersion())));
     }
 
     private static CopiesProto.FinalPosition encode(FinalPosition end) {

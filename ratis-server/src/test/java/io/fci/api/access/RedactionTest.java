@@ -39,7 +39,7 @@ class RedactionTest {
             Route.destination Route.gateway Route.interface
             Replication.data_from Postgresql.cluster Postgresql.data_directory Postgresql.bin_directory
             Postgresql.config_file Postgresql.user Postgresql.wal_limit Postgresql.clone_rate
-            Postgresql.tls_ca_file Slot.name
+            Postgresql.tls_ca_file Postgresql.discard Slot.name
             Tcp.address Http.address Http.host Grpc.address Grpc.service Grpc.host
             NodeSpec.peer_address NodeSpec.client_address NodeSpec.second_address NodeSpec.drain_reason
             FencingDevice.id FencingDevice.agent FencingDevice.run_on NotificationSpec.name""";

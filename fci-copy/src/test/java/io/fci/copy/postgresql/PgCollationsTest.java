@@ -1,0 +1,79 @@
+package io.fci.copy.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fci.copy.testing.Await;
+import io.fci.copy.testing.Installation;
+import io.fci.copy.testing.ServerTest;
+import io.fci.copy.testing.TestCopy;
+import io.fci.core.replication.CopyStatus;
+import io.fci.core.state.CollationVersions;
+import io.fci.core.state.CopyReport;
+import java.io.IOException;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// The driver reports the versions of the libraries whose sort order matters.
+@ServerTest
+class PgCollationsTest {
+    @RegisterExtension
+    private final PgGroup group = new PgGroup();
+    private final TestCopy n1 = group.addCopy();
+    private final TestCopy n2 = group.addCopy();
+    private int requests;
+
+    private static CollationVersions versions(CopyStatus status) {
+        return status.details().facts().local().collations();
+    }
+
+    @Test
+    void noStandbyIsReportedWithoutItsVersions() throws Exception {
+        group.start(n1, n2);
+        assertThat(n2.statuses()).filteredOn(status -> status.phase() == CopyReport.Phase.STANDBY).isNotEmpty()
+                .allSatisfy(status -> assertThat(versions(status).icu()).matches("[0-9.]+"));
+    }
+
+    @Test
+    void aDifferingLibraryCountsWhileAnyDatabaseUsesIt() throws Exception {
+        group.createDatabase(n1);
+        // The test's data has no other template, and ICU needs an encoding.
+        Installation.run(Installation.asUser(), "sh", "-c", "cd / && echo \"$0\" | \"$@\"", """
+                create database app template postgres
+                update pg_database set encoding = pg_char_to_encoding('UTF8') where datname = 'app'
+                """, PgTemplate.BIN.resolve("postgres"), "--single", "-F", "-D", PgGroup.layout(n1).data(),
+                "--exit_on_error=on", "postgres");
+        n1.start().adopt();
+        group.promote(n1);
+        // The host need not have a locale other than C.
+        group.sql(n1, "create collation public.english (locale = 'C');"
+                + " update pg_collation set collcollate = 'en_US.UTF-8' where collname = 'english'");
+        afterRequest(CollationVersions.NONE::equals);
+
+        inApp("create table public.names (name text); create index on public.names (name collate \"de-x-icu\")");
+        assertThat(afterRequest(own -> !own.icu().isEmpty()).libc()).isEmpty();
+
+        group.sql(n1, "create table public.words (word text collate public.english)");
+        inApp("drop table public.names");
+        assertThat(afterRequest(own -> own.icu().isEmpty()).libc()).matches("2\\.[0-9]+");
+
+        group.sql(n1, "alter database app allow_connections false");
+        afterRequest(own -> !own.icu().isEmpty());
+    }
+
+    /// Other required versions make the driver search at once.
+    private CollationVersions afterRequest(Predicate<CollationVersions> condition) throws Exception {
+        requests++;
+        n1.postgres = n1.postgres.with(new CollationVersions("0." + requests, "0." + requests));
+        group.changeSet();
+        return versions(n1.await("has compared its versions", status -> condition.test(versions(status))));
+    }
+
+    private void inApp(String sql) throws IOException {
+        try (var session = new PgSession(PgGroup.layout(n1).home().resolve(".s.PGSQL." + group.port()),
+                Installation.USER,
+                "app", false, Await.LIMIT)) {
+            session.query(sql);
+        }
+    }
+}
