@@ -71,22 +71,36 @@ final class PostgresLab implements AutoCloseable {
 
     /// Makes Debian's tools find the version [#NEWER].
     void installNewerVersion() {
-        assertThat(Path.of(NEWER_PREFIX, "bin/postgres")).exists();
+        install(NEWER, Path.of(NEWER_PREFIX));
+    }
+
+    private void install(String major, Path prefix) {
+        assertThat(prefix.resolve("bin/postgres")).exists();
         volumes.atEachBoot("""
                 mkdir -p $own/programs/%s
                 mount --bind -o ro /usr/lib/postgresql/%<s $own/programs/%<s
                 ln -sfn %s $own/programs/%s
                 mount --rbind $own/programs /usr/lib/postgresql
-                """.formatted(version, NEWER_PREFIX, NEWER));
+                """.formatted(version, prefix, major));
     }
 
     void useNewerVersion() {
-        installNewerVersion();
+        use(NEWER, Path.of(NEWER_PREFIX));
+    }
+
+    /// That of `scripts/dev drivers`, or else Debian's.
+    void useChosenVersion() {
+        Optional.ofNullable(System.getenv("FCI_TEST_PG_BIN")).map(Path::of).ifPresent(
+                bin -> use(sh("n1", bin + "/postgres --version | grep -Eom 1 '[0-9]+' | head -n 1"), bin.getParent()));
+    }
+
+    private void use(String major, Path prefix) {
+        install(major, prefix);
         lab.plan.nodes().forEach(node -> sh(node, """
                 LC_ALL=C.UTF-8 pg_createcluster %s main --port 5432 --start-conf manual
                 cp /etc/postgresql/%s/main/pg_hba.conf /etc/postgresql/%1$s/main/
-                """.formatted(NEWER, version)));
-        version = NEWER;
+                """.formatted(major, version)));
+        version = major;
         data = HOME + "/" + version + "/main";
     }
 

@@ -46,6 +46,7 @@ class RandomDatabaseFaultsIT {
         assumeTrue(List.of("both", witness ? "witness" : "hosts").contains(System.getProperty("fci.layout", "both")));
         try (var db = new PostgresLab(witness)) {
             db.explaining(() -> {
+                db.useChosenVersion();
                 db.create(db.cluster(), "data_from: n1").orFail();
                 db.startWriting();
                 for (int done = 1; done <= FAULTS; done++) {

@@ -41,8 +41,9 @@ final class UnknownFiles {
             if (hostFiles.stream().anyMatch(path -> !path.equals(layout.data()) && file.startsWith(path))) {
                 continue;
             }
-            if (!Files.isWritable(file.getParent())
-                    || (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS) && !Files.isWritable(file))) {
+            // Moving a directory changes its entry for the parent.
+            boolean pinned = Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS) && !Files.isWritable(file);
+            if (!Files.isWritable(file.getParent()) || (pinned && !canLink(file))) {
                 throw new IOException("a rebuild cannot move " + file + "; give it and its directory to "
                         + PgServer.USER + ", or move it out of " + layout.data());
             }
