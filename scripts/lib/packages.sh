@@ -95,7 +95,7 @@ install_jdk() {
   return 1
 }
 
-# need_version NAME MINIMUM URL COMMAND...: for tools of which distributions package older versions, so none is installed.
+# need_version NAME MINIMUM URL COMMAND...: installs nothing, because distributions have older versions.
 need_version() {
   local name=$1 minimum=$2 url=$3 found=none
   shift 3

@@ -83,7 +83,8 @@ class StartProbesIT {
                 "mkdir /tmp/other; cd /tmp/other; cp /tmp/job .; ./job > /dev/null 2>&1 < /dev/null & echo $!");
         eventually("the script runs", LIMIT, () -> onTarget("cat /proc/" + pid + "/wchan"),
                 text -> text.contains("sleep"));
-        onTarget("rm /tmp/other/job; ln -s job /tmp/other/job");
+        // A probe may have seen the intact file, and looks again only at a process that has run since.
+        onTarget("rm /tmp/other/job; ln -s job /tmp/other/job; kill -STOP " + pid + "; kill -CONT " + pid);
 
         lab.fci("move", "unknown", "n2", "--no-wait").orFail();
         eventually("the start fails", LIMIT, () -> lab.fci("history", "unknown", "-o", "json").out(),

@@ -259,8 +259,8 @@ public enum Rule {
                     C3_THE_FINAL_POSITION_IS_READ_LAST, C5_PERSISTENT_MEMBERS_ARE_AWAITED, C6_A_PLANNED_STOP_SAVES,
                     C7_AN_OVERRIDE_ENDS_THE_WAIT ->
                 database.persistence == Persistence.AT_STOP;
-            default ->
-                database.asynchronous != isBetween(R1_COMMITS_WAIT_FOR_ALL_MEMBERS, R10_A_REVERTED_COPY_IS_NOT_PROMOTED);
+            default -> database.asynchronous != isBetween(R1_COMMITS_WAIT_FOR_ALL_MEMBERS,
+                    R10_A_REVERTED_COPY_IS_NOT_PROMOTED);
         };
     }
 

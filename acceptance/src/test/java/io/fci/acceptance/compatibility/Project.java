@@ -32,7 +32,8 @@ record Project(String name, Program program, List<String> boms, List<String> dep
     private static final String PLAIN_NETTY = "io.grpc:grpc-netty";
     private static final String PROTOC = """
             <plugin>
-              <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.14</version>
+              <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId>
+              <version>5.1.14</version>
               <configuration>
                 <protoc>4.37.1</protoc>
                 <sourceDirectories><directory>src</directory></sourceDirectories>

@@ -93,6 +93,7 @@ class DatabaseLayoutsIT {
             db.sh("n3", "echo 'host all all samenet misspelt' >> " + rules);
             db.await("the error is shown", copies -> copies.json().toString().contains("pg_hba.conf has an error"));
             db.sh("n3", "sed -i /misspelt/d " + rules);
+            db.await("the rules are equal again", copies -> copies.isComplete() && !copies.says("pg_hba.conf"));
 
             var id = db.dataId("n1");
             var request = UUID.randomUUID().toString();

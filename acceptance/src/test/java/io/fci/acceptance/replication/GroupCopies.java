@@ -26,6 +26,12 @@ public record GroupCopies(String state, String owner, long epoch, boolean changi
                 answer -> answer.code() == 0 && good.test(of(answer.json()))).json());
     }
 
+    /// A stall that ends at the wrong moment leaves a lease that one voter refuses. Its node then drains and rejoins.
+    static void awaitAcceptedLeases(Lab lab) {
+        eventually("no lease is refused", LIMIT, () -> lab.look("status"),
+                answer -> answer.code() == 0 && !answer.out().contains("LEASE_REFUSED"));
+    }
+
     private static GroupCopies of(JsonObject json) {
         var group = Seen.Group.of(json);
         var status = json.getAsJsonObject("status");

@@ -64,6 +64,7 @@ class RandomDatabaseFaultsIT {
                         inject(db, fault, node, copies);
                     }
                     db.awaitComplete();
+                    GroupCopies.awaitAcceptedLeases(db.lab);
                     db.assertNoRowIsLost();
                 }
                 System.out.print(db.check().out());
@@ -90,6 +91,7 @@ class RandomDatabaseFaultsIT {
                     injectAny(db, done, node, copies);
                     backups.endBacklog();
                     db.awaitComplete();
+                    GroupCopies.awaitAcceptedLeases(db.lab);
                     db.assertNoRowIsLost();
                 }
                 var last = db.awaitComplete().owner();
@@ -124,6 +126,7 @@ class RandomDatabaseFaultsIT {
                     injectAny(db, done,
                             random.nextBoolean() ? copies.owner() : copies.standbys().get(random.nextInt(2)), copies);
                     db.awaitComplete();
+                    GroupCopies.awaitAcceptedLeases(db.lab);
                     db.assertNoRowIsLost();
                 }
                 var primary = db.awaitComplete().owner();

@@ -70,6 +70,7 @@ class RandomRedisFaultsIT {
                 for (int done = 1; done <= FAULTS; done++) {
                     System.out.print("fault " + done + ": ");
                     injectOne(!name.equals("none"));
+                    GroupCopies.awaitAcceptedLeases(lab);
                     ledger.promise();
                     ledger.check();
                 }

@@ -9,7 +9,8 @@ import java.util.OptionalLong;
 /// flushed it still reaches it after a restart.
 final class PgCommitTracker {
     /// The number of transactions that have ended, and a later position. The statement's snapshot is taken first.
-    static final String COLUMNS = "(select pg_snapshot_xmax(s)::text::bigint - (select count(*) from pg_snapshot_xip(s))"
+    static final String COLUMNS = "(select pg_snapshot_xmax(s)::text::bigint"
+            + " - (select count(*) from pg_snapshot_xip(s))"
             + " from pg_current_snapshot() s), pg_current_wal_insert_lsn() - '0/0'";
 
     private final WalPages pages;

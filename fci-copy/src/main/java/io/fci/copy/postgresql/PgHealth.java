@@ -31,8 +31,8 @@ final class PgHealth {
     /// It forces a commit record and a flush, without a table.
     static final String COMMIT = "select pg_logical_emit_message(true, 'fci', '')";
     /// As the server parses them, without comments and FCI's own rules, and with included files.
-    private static final String ACCESS_RULES = "select type, database, user_name, address, netmask, auth_method, options"
-            + " from pg_hba_file_rules where user_name is distinct from '{" + PgPrimaryAccess.ROLE + "}'"
+    private static final String ACCESS_RULES = "select type, database, user_name, address, netmask, auth_method,"
+            + " options from pg_hba_file_rules where user_name is distinct from '{" + PgPrimaryAccess.ROLE + "}'"
             + " and (type, database, auth_method) is distinct from ('local', '{postgres}'::text[], 'peer')";
 
     private final PgLayout layout;

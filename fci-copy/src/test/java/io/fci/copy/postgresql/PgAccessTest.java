@@ -8,6 +8,7 @@ import io.fci.core.replication.PostgresAccess;
 import io.fci.core.replication.PostgresAccess.Scope;
 import io.fci.core.replication.PostgresGoal;
 import io.fci.core.state.PostgresSettings;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,7 +27,7 @@ class PgAccessTest {
                 .with(new PostgresAccess(scope, List.of(n1.address)));
     }
 
-    private String check(Scope scope, Map<String, String> parameters) throws Exception {
+    private String check(Scope scope, Map<String, String> parameters) throws IOException, InterruptedException {
         define(scope, parameters);
         var run = n1.checkLayout(true);
         return run.status() == 0 ? "" : run.output();

@@ -81,8 +81,7 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                         .map(_ -> "it has not loaded the group's settings yet"),
                 Optional.of(CopySettings.pendingRestart(state, group, node)).filter(names -> !names.isEmpty())
                         .map(names -> "restart pending for " + String.join(", ", names)),
-                Optional.of(owns ? PlannedLosses.ofSwitchover(state, group, Optional.empty()) : List.<Loss>of())
-                        .filter(losses -> !losses.isEmpty()).map(losses -> Wording.of(MessageCode.SWITCHOVER_WOULD.of(MessageCode.CLAUSES.join(losses.stream().map(Loss::what).toList())))),
+                switchoverLosses(state, group, owns),
                 Collations.difference(state, group, node).map(why -> "it " + Wording.of(why)),
                 ignoredFields(group).filter(_ -> owns),
                 rebuildWaits.map(why -> "its rebuild waits, because " + Wording.of(why)),
@@ -103,6 +102,12 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                         && !hasOtherData(copy, rebuildWaits.isPresent()),
                 current.filter(each -> each.details().isImpaired()).isEmpty(),
                 details.flatMap(Optional::stream).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")));
+    }
+
+    private static Optional<String> switchoverLosses(State state, Group group, boolean owns) {
+        var losses = owns ? PlannedLosses.ofSwitchover(state, group, Optional.empty()) : List.<Loss>of();
+        return Optional.of(losses.stream().map(Loss::what).toList()).filter(clauses -> !clauses.isEmpty())
+                .map(clauses -> Wording.of(MessageCode.SWITCHOVER_WOULD.of(MessageCode.CLAUSES.join(clauses))));
     }
 
     /// The copies have fixed restart limits, and a failed primary is always replaced.

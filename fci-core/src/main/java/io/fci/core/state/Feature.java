@@ -205,8 +205,8 @@ public enum Feature {
     OUTAGES_BEFORE_A_MOVE(5),
     /// The log records [Replication#acknowledged], and a copy may report that its primary lacks acknowledged commits.
     ACKNOWLEDGED_POSITIONS(6),
-    /// Copies report their [LocalState], and a request that would lose it is refused unless it accepts that. A copy with
-    /// other [CollationVersions] is not promoted.
+    /// Copies report their [LocalState], and a request that would lose it is refused unless it accepts that. A copy
+    /// with other [CollationVersions] is not promoted.
     PLANNED_LOSSES(6),
     /// A restart may keep the primary on its node, and a requested start waits for the last primary.
     RESTARTS_IN_PLACE(6),

@@ -71,18 +71,20 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
     }
 
     @Override
-    public void compareLogs(ForwardProto.LogReport request, StreamObserver<ForwardProto.LogReport> response) {
-        if (ClusterIdCheck.rejects(clusterId, request.getClusterId(), response)) {
+    public void compareLogs(ForwardProto.CompareLogsRequest request,
+            StreamObserver<ForwardProto.CompareLogsReply> response) {
+        if (ClusterIdCheck.rejects(clusterId, request.getReport().getClusterId(), response)) {
             return;
         }
         final LogReport theirs;
         try {
-            theirs = LogReport.decode(request);
+            theirs = LogReport.decode(request.getReport());
         } catch (IllegalArgumentException e) {
             response.onError(Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
             return;
         }
-        response.onNext(compare.apply(theirs).encode(clusterId));
+        response.onNext(ForwardProto.CompareLogsReply.newBuilder()
+                .setReport(compare.apply(theirs).encode(clusterId)).build());
         response.onCompleted();
     }
 

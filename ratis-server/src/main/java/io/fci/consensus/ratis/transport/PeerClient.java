@@ -58,8 +58,9 @@ public final class PeerClient implements AutoCloseable {
     /// @return the other node's; empty if it does not answer, or runs an earlier release
     Optional<LogReport> compare(LogReport own) {
         try {
+            var request = ForwardProto.CompareLogsRequest.newBuilder().setReport(own.encode(clusterId)).build();
             return Optional.of(LogReport.decode(ForwardGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS).compareLogs(own.encode(clusterId))));
+                    .withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS).compareLogs(request).getReport()));
         } catch (StatusRuntimeException | IllegalArgumentException e) {
             return Optional.empty();
         }

@@ -14,8 +14,8 @@ import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/// The file `raft-meta.conf`, which holds the voters once a snapshot has replaced their log entry. Ratis cannot start if it
-/// is unreadable, and runs without voters if it is empty.
+/// The file `raft-meta.conf`, which holds the voters once a snapshot has replaced their log entry. Ratis cannot start
+/// if it is unreadable, and runs without voters if it is empty.
 public final class VoterFile {
     private final Path file;
 
