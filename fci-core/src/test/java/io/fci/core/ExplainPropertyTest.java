@@ -107,8 +107,8 @@ class ExplainPropertyTest {
         var healthy = offer(state, group, _ -> Optional.empty());
         var lost = apply(healthy, loss);
         var end = Switchover.requiredAfterOwnerLoss(group);
-        long enough = group.replication().term().end().filter(FinalPosition::isKnown)
-                .map(each -> Math.max(1, each.position().offset())).orElse(1L);
+        long enough = group.replication().term().end().filter(FinalPosition::isKnown).map(FinalPosition::position)
+                .or(group.replication()::acknowledged).map(each -> Math.max(1, each.offset())).orElse(1L);
         for (var former : CopyStates.formerPrimaries(state, group)) {
             assertConditionIsTold(state, group, "only after the former primary on [^;]*\\b" + former + "\\b");
             assertThat(winner(lost, group, _ -> enough)).as("%s is not demoted", former).isEmpty();

@@ -12,6 +12,7 @@ import io.fci.core.explain.Explain;
 import io.fci.core.placement.PrimaryChoice;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.replication.SetChoice;
+import io.fci.core.state.CopyPosition;
 import io.fci.core.state.Dependencies;
 import io.fci.core.state.FinalPosition;
 import io.fci.core.state.Group;
@@ -153,8 +154,8 @@ class SimulatePropertyTest {
 
     /// The copies are equally far ahead and have the last writes, as a prediction assumes.
     private static State stepOfCopies(State state, Group group, boolean clones) {
-        long offset = group.replication().term().end().filter(FinalPosition::isKnown)
-                .map(end -> end.position().offset()).orElse(0L);
+        long offset = group.replication().term().end().filter(FinalPosition::isKnown).map(FinalPosition::position)
+                .or(group.replication()::acknowledged).map(CopyPosition::offset).orElse(0L);
         var due = CopyProgress.due(state, group, _ -> offset).stream()
                 .filter(command -> clones || !replacesData(group, command)).toList();
         if (!due.isEmpty()) {

@@ -8,6 +8,7 @@ import static io.fci.core.state.CopyReport.Phase.STANDBY;
 import static io.fci.core.state.CopyReport.Phase.STARTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fci.copy.driver.AcknowledgedFile;
 import io.fci.copy.testing.ServerTest;
 import io.fci.copy.testing.TestCopy;
 import io.fci.core.replication.CopyGoal;
@@ -118,6 +119,8 @@ class PgRolesTest {
     void aDeposedPrimaryIsNoSourceOfARewindOrAClone() throws Exception {
         group.start(n1, n2);
         group.failOverAndDiverge(n2);
+        // With this record, the copy would not even begin to follow that primary.
+        Files.deleteIfExists(PgGroup.layout(n1).home().resolve(AcknowledgedFile.NAME));
         var id = n1.start().seal().dataId();
         var rows = group.rows(n1);
         for (var discarded : List.of("", id)) {

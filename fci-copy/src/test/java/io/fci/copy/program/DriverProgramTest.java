@@ -179,8 +179,8 @@ class DriverProgramTest {
                 () -> DurableFile.read(copy.disk.resolve(AcknowledgedFile.NAME)).strip().endsWith(" 100"));
         copy.crash();
         put("role.status", "role standby");
-        put("follow.exit", "10");
         var id = copy.start().seal().dataId();
+        put("follow.exit", "10");
         var successor = new CopyGoal.Follow("127.0.0.12", 0, 107, group.term() + 1, new CopyPosition(0, fork));
 
         copy.order(successor);

@@ -89,7 +89,7 @@ class RedisDriverTest {
             Files.setPosixFilePermissions(n2.disk, permissions);
         }
         group.awaitCaughtUp(n2);
-        assertThat(n2.status().details().note()).isEmpty();
+        n2.await("has no problem", status -> status.details().note().isEmpty());
     }
 
     @Test
