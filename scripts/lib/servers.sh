@@ -5,7 +5,7 @@ supported_servers=(postgresql={15,16,17,18} redis-server={7,8} valkey-server={8,
 # The oldest and the newest of each product. The ordinary tests use Debian's PostgreSQL 15 and Redis 7.
 short_servers=(postgresql=18 redis-server=8 valkey-server={8,9})
 # The classes that depend most on the version. CI has no time for the others.
-short_postgres_tests=PgRolesTest,PgSettingsTest,PgSlotsTest,PgSwitchoverTest,PgTimelineChangeTest
+short_postgres_tests=PgCollationsTest,PgRolesTest,PgSettingsTest,PgSlotsTest,PgSummarizerTest,PgSwitchoverTest
 short_redis_tests=RedisDriverTest,RedisPositionTest
 
 # Installs a package of conda-forge, once.
