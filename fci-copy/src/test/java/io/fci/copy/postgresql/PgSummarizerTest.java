@@ -1,7 +1,6 @@
 package io.fci.copy.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fci.copy.testing.Installation;
 import io.fci.copy.testing.ServerTest;
@@ -17,35 +16,43 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// No promotion waits for the WAL summarizer, and its summaries continue across the promotion.
+/// No promotion waits for the WAL summarizer, and its summaries continue across the promotion. Servers before
+/// version 17 have none, and are promoted in the same situations.
 @ServerTest
 class PgSummarizerTest {
     @RegisterExtension
     private final PgGroup group = new PgGroup();
     private final TestCopy n1 = group.addCopy();
     private final TestCopy n2 = group.addCopy();
+    private boolean summarizes;
 
     @BeforeEach
     void summarize() throws IOException, InterruptedException {
-        assumeTrue(PgGroup.layout(n1).version() >= 17, "needs summarize_wal");
+        summarizes = PgGroup.layout(n1).version() >= 17;
         for (var copy : List.of(n1, n2)) {
-            PgGroup.set(copy, "archive_mode = on", "archive_command = 'true'", "summarize_wal = on");
+            PgGroup.set(copy, "archive_mode = on", "archive_command = 'true'", summarizes ? "summarize_wal = on" : "");
         }
     }
 
     @Test
     void aHotStandbyIsPromotedWhileItsSummarizerSleeps() throws Exception {
         group.start(n1, n2);
-        group.awaitTrue(n2, "summarizer_pid is not null from pg_get_wal_summarizer_state()");
-        var pid = group.sql(n2, "select summarizer_pid from pg_get_wal_summarizer_state()");
-        group.awaitTrue(n2, "wait_event = 'WalSummarizerWal' from pg_stat_activity where pid = " + pid);
-        Installation.run("kill", "-STOP", pid);
+        signalSummarizer("-STOP");
         n1.crash();
 
         group.promote(n2);
 
-        Installation.run("kill", "-CONT", pid);
+        signalSummarizer("-CONT");
         assertSummariesContinue();
+    }
+
+    private void signalSummarizer(String signal) throws Exception {
+        if (summarizes) {
+            var sleeping = " from pg_stat_activity where wait_event = 'WalSummarizerWal'";
+            group.awaitTrue(n2, "exists (select" + sleeping + ")");
+            Installation.run("kill", signal,
+                    group.sql(n2, "select pid from pg_stat_activity where backend_type = 'walsummarizer'"));
+        }
     }
 
     @Test
@@ -80,10 +87,13 @@ class PgSummarizerTest {
     /// A summarizer that is stuck on the former timeline would retain all WAL.
     private void assertSummariesContinue() throws Exception {
         group.commit();
+        group.assertExactlyAcknowledgedRows(n2);
+        if (!summarizes) {
+            return;
+        }
         group.sql(n2, "checkpoint");
         group.awaitTrue(n2, "exists (select from pg_available_wal_summaries() where tli = " + group.term() + ")");
         assertThat(group.sql(n2, "select count(*) from (select start_lsn > lag(end_lsn) over (order by start_lsn) gap"
                 + " from pg_available_wal_summaries()) summaries where gap")).isEqualTo("0");
-        group.assertExactlyAcknowledgedRows(n2);
     }
 }

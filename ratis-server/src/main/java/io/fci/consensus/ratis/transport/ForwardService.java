@@ -9,6 +9,8 @@ import io.fci.proto.journal.ForwardGrpc;
 import io.fci.proto.journal.ForwardProto;
 import io.fci.proto.journal.ForwardProto.Answered;
 import io.fci.proto.journal.ForwardProto.Ask;
+import io.fci.proto.journal.ForwardProto.CompareLogsReply;
+import io.fci.proto.journal.ForwardProto.CompareLogsRequest;
 import io.fci.proto.journal.ForwardProto.HistoryReply;
 import io.fci.proto.journal.ForwardProto.HistoryRequest;
 import io.fci.proto.journal.ForwardProto.LevelReply;
@@ -71,8 +73,8 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
     }
 
     @Override
-    public void compareLogs(ForwardProto.CompareLogsRequest request,
-            StreamObserver<ForwardProto.CompareLogsReply> response) {
+    public void compareLogs(CompareLogsRequest request,
+            StreamObserver<CompareLogsReply> response) {
         if (ClusterIdCheck.rejects(clusterId, request.getReport().getClusterId(), response)) {
             return;
         }
@@ -83,7 +85,7 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
             response.onError(Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
             return;
         }
-        response.onNext(ForwardProto.CompareLogsReply.newBuilder()
+        response.onNext(CompareLogsReply.newBuilder()
                 .setReport(compare.apply(theirs).encode(clusterId)).build());
         response.onCompleted();
     }

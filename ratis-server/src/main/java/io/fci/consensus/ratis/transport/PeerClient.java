@@ -2,6 +2,7 @@ package io.fci.consensus.ratis.transport;
 
 import io.fci.core.state.Feature;
 import io.fci.proto.journal.ForwardGrpc;
+import io.fci.proto.journal.ForwardProto.CompareLogsRequest;
 import io.fci.proto.journal.ForwardProto.HistoryRequest;
 import io.fci.proto.journal.ForwardProto.LevelRequest;
 import io.fci.proto.journal.ForwardProto.ReachRequest;
@@ -58,7 +59,7 @@ public final class PeerClient implements AutoCloseable {
     /// @return the other node's; empty if it does not answer, or runs an earlier release
     Optional<LogReport> compare(LogReport own) {
         try {
-            var request = ForwardProto.CompareLogsRequest.newBuilder().setReport(own.encode(clusterId)).build();
+            var request = CompareLogsRequest.newBuilder().setReport(own.encode(clusterId)).build();
             return Optional.of(LogReport.decode(ForwardGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS).compareLogs(request).getReport()));
         } catch (StatusRuntimeException | IllegalArgumentException e) {
