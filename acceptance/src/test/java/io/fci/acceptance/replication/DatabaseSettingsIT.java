@@ -120,7 +120,7 @@ class DatabaseSettingsIT {
         awaitCheck(cut, "", 200);
         db.awaitComplete();
         awaitPool("shop", "select pg_is_in_recovery()", "f");
-        db.await("the logins work", copies -> !copies.says("no login to"));
+        db.await("the logins work", now -> !now.says("no login to"));
         db.moveTo(cut);
         awaitPool("shop", "insert into ledger values (-txid_current())", "INSERT 0 1");
     }
