@@ -3,6 +3,7 @@ package io.fci.cli.apply;
 import io.fci.cli.file.GroupFiles.Definition;
 import io.fci.cli.output.ExitCode;
 import io.fci.cli.output.ShortNames;
+import io.fci.cli.output.WaysOut;
 import io.fci.client.DeniedException;
 import io.fci.client.FciException;
 import io.fci.client.Groups;
@@ -106,7 +107,8 @@ record ApplyPlan(List<Step> steps, List<PlannedChange> unchanged, List<String> l
             throw e;
         } catch (FciException | IllegalArgumentException e) {
             var code = e instanceof FciException refusal ? ExitCode.of(refusal) : ExitCode.USAGE;
-            return new Rehearsed(Optional.empty(), List.of(new Problem(name, code, e.getMessage())));
+            var option = e instanceof FciException refusal ? WaysOut.ofDiscard(refusal) : "";
+            return new Rehearsed(Optional.empty(), List.of(new Problem(name, code, e.getMessage() + option)));
         }
     }
 

@@ -26,9 +26,16 @@ public final class WaysOut {
                 .collect(Collectors.joining(" or "));
         var way = options.isEmpty() ? before(refusal, command.name()) : options;
         if (refusal.reason() == ErrorReason.ERROR_REASON_WOULD_DISCARD && command.findOption("--discard") != null) {
-            return filled(" (this once: --discard {discard})", refusal.metadata());
+            return ofDiscard(refusal);
         }
         return way.isEmpty() ? "" : " (" + way + ")";
+    }
+
+    /// For a command that has `--discard`; empty for any other refusal.
+    public static String ofDiscard(FciException refusal) {
+        return refusal.reason() == ErrorReason.ERROR_REASON_WOULD_DISCARD
+                ? filled(" (this once: --discard {discard})", refusal.metadata())
+                : "";
     }
 
     private static Stream<String> allowing(FciException refusal) {

@@ -143,10 +143,11 @@ public final class Wording {
                         + " or truncate them";
             case LOSES_LOGICAL_SLOTS ->
                 "leave the logical slots of {0} ({1}) behind on {2}: declare them under 'slots',"
-                        + " or keep the primary there, as 'fci restart {0} --in-place' does";
-            case CHANGES_ACCESS_RULES -> "change the access rules of {0}: make pg_hba.conf and pg_ident.conf on {1}"
-                    + " equal to those on {2}";
-            case SORTS_DIFFERENTLY -> "sorts text with {0}, but the indexes were built with {1}";
+                        + " which needs PostgreSQL 17, drop them, or keep the primary there,"
+                        + " as 'fci restart {0} --in-place' does";
+            case CHANGES_ACCESS_RULES -> "change the access rules of {0}: make pg_hba.conf, pg_ident.conf and the"
+                    + " files that they include on {1} equal to those on {2}";
+            case SORTS_DIFFERENTLY -> "sorts text with {0}, but the last primary used {1}";
             case HAS_OTHER_COLLATIONS -> "has a copy that {0} ('fci move' and 'fci online' accept that with"
                     + " --discard collation_versions; then reindex)";
             case COLLATION_CHANGE_ACCEPTED -> "the next primary of {0} may sort text differently; rebuild the indexes"
