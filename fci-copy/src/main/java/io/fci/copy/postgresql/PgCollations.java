@@ -4,6 +4,7 @@ import io.fci.core.state.CollationVersions;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// Reads a server's [CollationVersions], and leaves out a differing library that no database uses.
@@ -36,6 +37,14 @@ final class PgCollations {
     static CollationVersions versions(PgSession session) throws IOException {
         var row = session.row(VERSIONS);
         return new CollationVersions(row.getFirst(), row.getLast());
+    }
+
+    /// A sentence for status, until the operator has reindexed and said so.
+    static Optional<String> staleIndexes(PgSession session) throws IOException {
+        return session.query("select datname from pg_database"
+                + " where datcollversion <> pg_database_collation_actual_version(oid) order by 1 limit 1").stream()
+                .findFirst().map(row -> "the indexes of database " + row.getFirst()
+                        + " are from another collation version; reindex it, and refresh that version");
     }
 
     /// It connects to other databases only while the versions differ, as during an upgrade of the hosts.

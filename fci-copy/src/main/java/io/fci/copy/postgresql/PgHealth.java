@@ -106,7 +106,7 @@ final class PgHealth {
         var found = findings;
         seen.trouble = found.trouble;
         seen.faults.addAll(found.faults);
-        seen.remarks = String.join("; ", found.remarks);
+        seen.remark(String.join("; ", found.remarks));
         seen.configuration = configuration;
         seen.local = seen.local.withAccessRules(accessRules).withCollations(collations.orElse(CollationVersions.NONE));
         seen.note = seen.note.isEmpty() ? String.join("; ", found.notes) : seen.note;
@@ -303,6 +303,7 @@ final class PgHealth {
             found.faults.add(CopyFacts.Fault.REFUSES_WRITES);
             found.remarks.add(READ_ONLY + " is on");
         }
+        PgCollations.staleIndexes(session).ifPresent(found.remarks::add);
         cloneCheck.obstacle(session).ifPresent(why -> {
             found.faults.add(CopyFacts.Fault.NOT_CLONEABLE);
             found.remarks.add(why);

@@ -173,10 +173,10 @@ final class PgSettings {
 
     /// @param session opened after the last reload
     void readPendingRestart(PgSession session) throws IOException {
-        // The server keeps the flag of a line that was added and removed again.
+        // The server keeps the flag of a line that was added and removed again. FCI applies listen_addresses itself.
         pendingRestart = session.query("select name from pg_settings where pending_restart and (source ="
                 + " 'configuration file' or lower(name) in (select lower(name) from pg_file_settings))").stream()
-                .map(List::getFirst).toList();
+                .map(List::getFirst).filter(name -> !name.equals(PostgresSettings.LISTEN_ADDRESSES)).toList();
     }
 
     void describe(CopyObservation seen, PgConfig config) {

@@ -103,6 +103,9 @@ final class PgStandby implements PgStage {
         if (upstream.isPresent() && row.streams() && row.end() >= goal.acknowledged().offset()) {
             driver.acknowledged().advance(seen.dataId, goal.acknowledged());
         }
+        if (hasReadOwnWal && !row.streams() && row.end() < goal.acknowledged().offset()) {
+            seen.remark("it lacks acknowledged commits");
+        }
         if (row.paused() && (blocks || now - pauseCheckedAt >= DIAGNOSIS_MILLIS)) {
             pauseCheckedAt = now;
             if (driver.server().config.fixed.needsRestart()) {

@@ -103,10 +103,18 @@ final class PgWalGuard {
             }
             // If tables take the space, no checkpoint helps. The halving limits the number of useless ones.
             if (lowered || !released.isEmpty()
-                    || budget.freeBytes() < Math.min(budget.reserveBytes(), freeAfterCheckpoint) / 2) {
+                    || budget.freeBytes() < Math.min(budget.reserveBytes(), freeAfterCheckpoint) / 2
+                    || outgrowsVolume(session, budget.freeBytes())) {
                 checkpoint(session, volume);
             }
         }
+    }
+
+    /// Whether the WAL since the last checkpoint is over half of the free space, as with too large a `max_wal_size`.
+    private static boolean outgrowsVolume(PgSession session, long freeBytes) throws IOException {
+        return session.row("select case when not pg_is_in_recovery() then pg_current_wal_lsn() - redo_lsn"
+                + " > greatest(bytes_per_wal_segment, " + freeBytes / 2 + ") end"
+                + " from pg_control_checkpoint(), pg_control_init()").contains("t");
     }
 
     private void checkpoint(PgSession session, FileStore volume) throws IOException {

@@ -61,6 +61,15 @@ class PgCollationsTest {
         afterRequest(own -> !own.icu().isEmpty());
     }
 
+    @Test
+    void thePrimaryNamesADatabaseThatStillNeedsItsReindex() throws Exception {
+        group.start(n1);
+        // Only the version of its library is read, so the locale need not exist.
+        group.sql(n1, "insert into pg_database select (json_populate_record(d, '{\"oid\": 99999, \"datname\": \"shop\","
+                + " \"datcollate\": \"en_US.UTF-8\", \"datcollversion\": \"2.0\"}')).* from pg_database d");
+        n1.await("names it", status -> status.details().facts().remarks().contains("database shop"));
+    }
+
     /// Other required versions make the driver search at once.
     private CollationVersions afterRequest(Predicate<CollationVersions> condition) throws Exception {
         requests++;

@@ -73,7 +73,10 @@ class PgRestoredDiskTest {
         awaitStored(n1, last);
         n1.crash();
         n2.restore(image);
+        n2.acknowledged = last;
         assertThat(n2.start().seal().offer().orElseThrow().position()).isLessThan(last);
+        n2.await("says so", status -> status.details().facts().remarks().contains("lacks acknowledged commits"));
+        n2.acknowledged = CopyPosition.UNKNOWN;
         for (int i = 0; i < promotions; i++) {
             group.promote(n2);
             group.sql(n2, "create table public.later" + i + " as select generate_series(1, 1000)");

@@ -71,6 +71,18 @@ class PgWalGuardTest {
     }
 
     @Test
+    void aMaxWalSizeBeyondTheVolumeDoesNotFillIt() throws Exception {
+        var started = group.sql(n1, "select pg_postmaster_start_time()");
+        group.sql(n1, "alter system set max_wal_size = '1GB'");
+        group.sql(n1, "select pg_reload_conf()");
+        Installation.run("fallocate", "--length", "165M", tables);
+
+        writeSegments(50);
+
+        assertThat(group.sql(n1, "select pg_postmaster_start_time()")).isEqualTo(started);
+    }
+
+    @Test
     void anAbsentStandbyKeepsItsWalWhileThatFits() throws Exception {
         Installation.run("fallocate", "--length", "120M", tables);
         group.awaitTrue(n1, KEEP_MEGABYTES + " < 100");
