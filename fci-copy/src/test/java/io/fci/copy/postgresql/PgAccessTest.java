@@ -34,7 +34,7 @@ class PgAccessTest {
     }
 
     @Test
-    void aDefinitionThatWouldWidenAccessIsRefused() throws Exception {
+    void aDefinitionThatWouldWidenAccessIsRefused() throws IOException, InterruptedException {
         group.createDatabase(n1);
 
         assertThat(check(Scope.CONFIGURED, Map.of())).contains("cannot be enforced", "listen_addresses = '*'");
