@@ -11,6 +11,7 @@ import io.fci.guard.protocol.LeaseHealth;
 import io.fci.guard.protocol.ToDaemon;
 import io.fci.time.ManualClock;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
@@ -22,18 +23,18 @@ class RefusedLeaseValidationTest {
     private final GuardStatistics statistics = new GuardStatistics(clock);
 
     @Test
-    void aRefusalIsNotTakenForAClosedPort() throws Exception {
+    void aRefusalIsNotTakenForAClosedPort() throws ExecutionException, InterruptedException {
         var result = measure(INCARNATION);
         assertThat(result.message()).isEqualTo("UDP port 7402 answers, but voter n3 refuses to renew the lease of n1");
         assertThat(result.verdict()).isEqualTo(CheckResult.Verdict.FAILURE);
     }
 
     @Test
-    void theRefusalOfAnEarlierIncarnationExplainsNothing() throws Exception {
+    void theRefusalOfAnEarlierIncarnationExplainsNothing() throws ExecutionException, InterruptedException {
         assertThat(measure(INCARNATION - 1).message()).isEqualTo("no answer from UDP port 7402");
     }
 
-    private CheckResult measure(long refusedIncarnation) throws Exception {
+    private CheckResult measure(long refusedIncarnation) throws ExecutionException, InterruptedException {
         report(refusedIncarnation);
         var measurement = new FutureTask<>(() -> statistics.measure(List.of(new LeaseChecks(N1, N3, 7402)),
                 new TimingBudget("vm", 50, 500, 100, 300), _ -> true));

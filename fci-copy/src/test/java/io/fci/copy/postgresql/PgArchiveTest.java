@@ -196,7 +196,7 @@ class PgArchiveTest {
     }
 
     /// Leaves the data as a deleted group does: its files name another owner than that of the next group.
-    private static void disown(TestCopy copy) throws Exception {
+    private static void disown(TestCopy copy) throws IOException, InterruptedException {
         copy.crash();
         Installation.run("env", "--chdir", PgGroup.layout(copy).data(), "sed", "-i", "-E",
                 "1s/[0-9a-f-]{36}/former/", PgData.ID_FILE, ArchiveLedger.FILE);

@@ -3,6 +3,7 @@ package io.fci.copy.postgresql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fci.copy.driver.CopyFailure;
 import io.fci.core.state.CopyPosition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -215,7 +216,7 @@ class PgFilesTest {
     }
 
     @Test
-    void onlyATestedMajorVersionPasses() throws Exception {
+    void onlyATestedMajorVersionPasses() throws CopyFailure, IOException, InterruptedException {
         var program = parent.resolve("postgres");
         var layout = new PgLayout(parent.resolve("main"), parent, parent, 0);
         Files.writeString(program, "#!/bin/sh\necho 'postgres (PostgreSQL) 18.6'\n").toFile().setExecutable(true);

@@ -66,7 +66,8 @@ class RedisPositionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "120", "9000"})
-    void theOffsetThatAServerDerivesFromItsAppendOnlyFileIsIgnored(String offset) throws Exception {
+    void theOffsetThatAServerDerivesFromItsAppendOnlyFileIsIgnored(String offset)
+            throws IOException, InterruptedException {
         positions.store();
         info.putAll(Map.of("master_replid", "random", "master_repl_offset", offset, "slave_repl_offset", "1",
                 "master_link_status", "down"));

@@ -41,7 +41,7 @@ class RestoredManagedVoterTest {
     }
 
     @AfterEach
-    void stop() throws Exception {
+    void stop() throws InterruptedException {
         lab.close();
     }
 
