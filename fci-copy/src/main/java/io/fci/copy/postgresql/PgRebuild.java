@@ -55,6 +55,8 @@ final class PgRebuild implements PgStage {
     private long retryAt;
     private long retryMillis = MIN_RETRY_MILLIS;
     private String problem = "";
+    /// Of the last attempt that got past its checks. The next one may take hours to fail in the same way.
+    private Optional<String> lastFailure = Optional.empty();
 
     /// A clone.
     PgRebuild(PgDriver driver, CopyGoal.Follow primary) {
@@ -109,13 +111,17 @@ final class PgRebuild implements PgStage {
 
     @Override
     public CopyFindings findings() {
+        boolean working = began && job.isPresent();
         return CopyFindings.remark(clone.map(PgClone::progress).orElse(""))
-                .withNote(began && job.isPresent() ? "" : problem);
+                .plus(lastFailure.filter(_ -> working)
+                        .map(why -> CopyFindings.remark("an earlier attempt failed: " + why)).orElse(CopyFindings.NONE))
+                .withNote(working ? "" : problem);
     }
 
     private void failed(String why, long now) {
         System.err.println("fci-copy: " + why);
         problem = why;
+        lastFailure = began ? Optional.of(why) : lastFailure;
         retryAt = rewinds && began ? now : now + retryMillis;
         retryMillis = Math.min(began ? MAX_RETRY_MILLIS : 4 * MIN_RETRY_MILLIS, 2 * retryMillis);
         rewinds &= !began;

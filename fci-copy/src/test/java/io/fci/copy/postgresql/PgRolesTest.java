@@ -1,6 +1,7 @@
 package io.fci.copy.postgresql;
 
 import static io.fci.copy.postgresql.PgGroup.layout;
+import static io.fci.copy.testing.DiskStep.Operation.RENAME;
 import static io.fci.copy.testing.DiskStep.Operation.SYNC;
 import static io.fci.core.state.CopyReport.Phase.CLONING;
 import static io.fci.core.state.CopyReport.Phase.REWINDING;
@@ -122,6 +123,27 @@ class PgRolesTest extends PgFixture {
             assertThat(n1.seal().dataId()).isEqualTo(id);
             assertThat(group.rows(n1)).isEqualTo(rows);
         }
+    }
+
+    @Test
+    void aCloneSaysWhyTheLastOneCouldNotBeInstalled() throws Exception {
+        group.start(n1);
+        group.createDatabase(n2);
+        var aside = n2.disk.resolve("main.before-fci");
+        try (var next = n2.hold(step -> {
+            if (step.is(RENAME, "main.before-fci")) {
+                aside.resolve("obstacle").toFile().mkdirs();
+            }
+            return Files.exists(aside) && step.program().equals("pg_basebackup");
+        })) {
+            n2.start().order(group.follow());
+            next.awaitHeld();
+            var details = n2.settle().details();
+            assertThat(details.facts().remarks()).contains("an earlier attempt failed: ", aside.toString());
+            // With a note, the primary would take this for a copy that cannot reach it.
+            assertThat(details.note()).isEmpty();
+        }
+        group.awaitCaughtUp(n2);
     }
 
     @Test
