@@ -88,7 +88,8 @@ record RedisSettings(Optional<Path> appendFile, boolean snapshots, boolean stops
         return appendFile.isPresent() || snapshots;
     }
 
-    CopyFacts facts(Map<String, String> info, Optional<FormerData> former, Optional<Path> unloadedDump) {
+    CopyFacts facts(Map<String, String> info, Optional<FormerData> former, Optional<Path> unloadedDump,
+            Optional<String> fullSync) {
         var faults = new TreeSet<CopyFacts.Fault>();
         var remarks = new ArrayList<String>();
         if ((appendFile.isPresent() && "err".equals(info.get("aof_last_write_status")))
@@ -99,9 +100,7 @@ record RedisSettings(Optional<Path> appendFile, boolean snapshots, boolean stops
             faults.add(CopyFacts.Fault.REFUSES_WRITES);
             remarks.add(why);
         });
-        if ("1".equals(info.get("master_sync_in_progress"))) {
-            remarks.add("it is receiving all of the primary's data");
-        }
+        fullSync.ifPresent(remarks::add);
         unloadedDump.ifPresent(
                 dump -> remarks.add("its append-only file did not have its last data, and Redis then loads no"
                         + " snapshot; that is kept as " + dump));
@@ -132,7 +131,7 @@ record RedisSettings(Optional<Path> appendFile, boolean snapshots, boolean stops
                 && number(info, "connected_clients") + number(info, "connected_slaves") >= number(info, "maxclients");
     }
 
-    private static long number(Map<String, String> info, String field) {
+    static long number(Map<String, String> info, String field) {
         return Long.parseLong(info.getOrDefault(field, "0"));
     }
 }

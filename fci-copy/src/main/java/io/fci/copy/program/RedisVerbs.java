@@ -56,6 +56,7 @@ final class RedisVerbs implements DriverVerbs {
     private volatile Optional<Path> configFile = Optional.empty();
     private volatile Optional<Path> directory = Optional.empty();
     private volatile Optional<RedisCloneProgress> clone = Optional.empty();
+    private volatile RedisFullSyncs fullSyncs = new RedisFullSyncs();
 
     RedisVerbs(String node, LongSupplier monotonicNanos) throws IOException {
         this.monotonicNanos = monotonicNanos;
@@ -151,7 +152,7 @@ final class RedisVerbs implements DriverVerbs {
                 : Optional.<FormerData>empty();
         return new Report(RedisPositions.isPrimary(info), dataId, OptionalLong.of(position.term()), position.offset(),
                 "up".equals(info.get("master_link_status")), followers(info),
-                current.facts(info, former, unloadedDump.filter(Files::exists)));
+                current.facts(info, former, unloadedDump.filter(Files::exists), fullSyncs.observe(info, millis())));
     }
 
     /// @param writer the group that has last used the data
@@ -251,6 +252,7 @@ final class RedisVerbs implements DriverVerbs {
     public boolean follow(Optional<CopyGoal.Follow> primary) throws IOException {
         if (primary.isEmpty()) {
             redis.call("REPLICAOF", NOBODY.getFirst(), NOBODY.getLast());
+            fullSyncs = new RedisFullSyncs();
             return true;
         }
         var port = RedisSettings.replicationPort(redis);
@@ -270,6 +272,7 @@ final class RedisVerbs implements DriverVerbs {
             redis.call("CONFIG", "SET", "masterauth", redis.password().orElseThrow());
         }
         redis.call("REPLICAOF", primary.get().host().replace("[", "").replace("]", ""), port);
+        fullSyncs = new RedisFullSyncs();
         return true;
     }
 

@@ -103,16 +103,16 @@ class RedisDriverTest extends RedisFixture {
     }
 
     @Test
-    void aCloneThatOverflowsThePrimarysBufferPointsToBothLogsAndEndsOnceTheLimitIsRaised() throws Exception {
+    void aCloneThatOverflowsThePrimarysBufferNamesTheLimitAndEndsOnceItIsRaised() throws Exception {
         group.start(n1, "replicated");
         group.call(n1, "CONFIG", "SET", "client-output-buffer-limit", "replica 1mb 0 0", "rdb-key-save-delay",
                 "500000");
         n2.start().order(group.follow());
         Await.until("the primary has dropped the clone, which points to it", () -> {
             group.call(n1, "EVAL", "redis.call('set', 'large', string.rep('x', 2000000))", "0");
-            return Integer.parseInt(group.info(n1, "sync_full")) >= 2
-                    && n2.status().details().note().contains("both servers");
+            return n2.status().details().facts().remarks().contains("client-output-buffer-limit");
         });
+        assertThat(Integer.parseInt(group.info(n1, "sync_full"))).isGreaterThan(1);
         group.call(n1, "CONFIG", "SET", "client-output-buffer-limit", "replica 256mb 0 0");
         group.awaitCaughtUp(n2);
         assertThat(group.keys(n2)).containsExactlyInAnyOrder("replicated", "large");
