@@ -29,7 +29,8 @@ class UserInputIT {
         shell("""
                 mkdir TEXT; cd TEXT
                 cp /bin/sh .
-                echo B=TEXT > variables
+                # A longer value of an environment file would be masked.
+                echo B=ü東 > variables
                 echo 'echo "$1 $2 $A $B ${PWD##*/}"; exec sleep 1000' > serve
                 fci create text --offline --dir "$PWD" --env A=TEXT --environment-file "$PWD/variables" \\
                     --process "$PWD/sh serve TEXT 3.10"
@@ -41,7 +42,7 @@ class UserInputIT {
 
         var logs = script("LANG=xx_XX fci logs text -o name");
         assertThat(Eventually.eventually("output", LIMIT, () -> lab.onClient(logs).orFail().out(), s -> !s.isEmpty()))
-                .startsWith("TEXT 3.10 TEXT TEXT TEXT\n".replace("TEXT", TEXT));
+                .startsWith("TEXT 3.10 TEXT ü東 TEXT\n".replace("TEXT", TEXT));
 
         var latin1 = shell("fci create bad --offline --description \"$(printf 'gr\\374n')\"");
         assertThat(latin1.code()).isEqualTo(2);
