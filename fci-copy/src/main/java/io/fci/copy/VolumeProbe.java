@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.fci.copy.driver.SharedSignals;
 import io.fci.core.replication.CopyStatus;
+import io.fci.core.state.CopyReport.Phase;
 import io.fci.core.state.CopyReport.Volume;
 import io.fci.core.state.FreeSpace;
 import java.io.IOException;
@@ -28,7 +29,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /// Syncs a file on each data volume every second, and adds the result to each status. A stalled volume may block the
-/// driver too, so the probe then repeats the last status itself. Thread-safe.
+/// driver too, so the probe then repeats the last status itself, as it does while a slow server keeps the driver busy.
+/// Thread-safe.
 final class VolumeProbe {
     private static final long INTERVAL_MILLIS = 1_000;
     /// Stalls are counted in ticks, so that a suspension of the whole copy is none.
@@ -166,12 +168,18 @@ final class VolumeProbe {
 
     private synchronized void tick() {
         syncingTicks = syncing ? Math.min(syncingTicks + 1, STALLED_TICKS) : 0;
+        // The first request of a step does not count, so that a server that never answers is found as early.
+        boolean serverIsSlow = silentTicks == SILENT_TICKS && signals.requestSent;
+        signals.requestSent = false;
         silentTicks = Math.min(silentTicks + 1, SILENT_TICKS);
         signals.volumeStalled = volume() == Volume.STALLED;
         if (signals.volumeStalled && silentTicks == SILENT_TICKS) {
-            daemon.accept(withVolume(last.trouble().isEmpty() ? SILENT : last.trouble()));
+            daemon.accept(withVolume(last.trouble().isEmpty() ? SILENT : last.trouble(), signals.saving));
         } else if (signals.saving) {
-            daemon.accept(withVolume(""));
+            daemon.accept(withVolume("", true));
+        } else if (serverIsSlow) {
+            // A demotion takes a dozen requests, and a kill in the middle would lose the last writes.
+            daemon.accept(withVolume(last.trouble(), last.phase() == Phase.PRIMARY && last.trouble().isEmpty()));
         }
     }
 
@@ -179,7 +187,7 @@ final class VolumeProbe {
     synchronized void send(CopyStatus status) {
         last = status;
         silentTicks = 0;
-        daemon.accept(withVolume(status.trouble()));
+        daemon.accept(withVolume(status.trouble(), signals.saving));
     }
 
     private Volume volume() {
@@ -189,8 +197,8 @@ final class VolumeProbe {
         return full ? Volume.FULL : failed ? Volume.FAILS : Volume.WORKS;
     }
 
-    private CopyStatus withVolume(String trouble) {
+    private CopyStatus withVolume(String trouble, boolean saving) {
         return new CopyStatus(last.run(), last.phase(), last.dataId(), last.position(), last.offer(), trouble,
-                last.details().with(volume()), last.primary(), signals.saving, last.replayLag(), last.warnings());
+                last.details().with(volume()), last.primary(), saving, last.replayLag(), last.warnings());
     }
 }

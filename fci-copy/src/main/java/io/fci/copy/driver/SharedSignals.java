@@ -14,6 +14,8 @@ public final class SharedSignals {
     public volatile List<Path> startFiles = List.of();
     /// From the driver; see [CopyStatus#saving].
     public volatile boolean saving;
+    /// From the driver: it has sent its server a request, which ends within a timeout. The probe resets it.
+    public volatile boolean requestSent;
 
     /// A server that makes no progress meanwhile is not damaged.
     public volatile boolean volumeStalled;

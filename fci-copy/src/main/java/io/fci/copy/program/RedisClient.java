@@ -12,6 +12,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sends commands to Redis over its Unix socket. It keeps one connection, which outlasts a changed password and needs
@@ -22,6 +25,7 @@ final class RedisClient {
     private static final Optional<String> PASSWORD = Optional.ofNullable(System.getenv("REDISCLI_AUTH"));
 
     private final Path socket;
+    private final Runnable onRequest;
     private @Nullable LocalConnection kept;
     private volatile boolean needsPassword;
 
@@ -37,8 +41,10 @@ final class RedisClient {
         }
     }
 
-    RedisClient(Path socket) {
+    /// @param onRequest is run before each wait for the server
+    RedisClient(Path socket, Runnable onRequest) {
         this.socket = socket;
+        this.onRequest = onRequest;
     }
 
     /// Empty if the server has none.
@@ -58,6 +64,12 @@ final class RedisClient {
         return call("CONFIG", "GET", name);
     }
 
+    /// As [#setting], in one round trip, which takes seconds on a server that loads its data or runs slow commands.
+    Map<String, String> settings(String... names) throws IOException {
+        var values = replies(Stream.of(names).map(name -> List.of("CONFIG", "GET", name)).toList());
+        return IntStream.range(0, names.length).boxed().collect(Collectors.toMap(i -> names[i], values::get));
+    }
+
     String call(String... command) throws IOException {
         return pipeline(List.of(List.of(command)));
     }
@@ -65,14 +77,18 @@ final class RedisClient {
     /// Sends all commands in one write, so that Redis runs them even if one fails or the caller is interrupted.
     ///
     /// @return the last value of the last reply
-    synchronized String pipeline(List<List<String>> commands) throws IOException {
+    String pipeline(List<List<String>> commands) throws IOException {
+        return replies(commands).getLast();
+    }
+
+    private synchronized List<String> replies(List<List<String>> commands) throws IOException {
         boolean proven = kept != null;
         var connection = kept == null ? connect(TIMEOUT) : kept;
         kept = null;
         try {
-            var reply = exchange(connection, commands);
+            var replies = exchange(connection, commands);
             kept = connection;
-            return reply;
+            return replies;
         } catch (Refused e) {
             kept = proven ? connection : null;
             throw e;
@@ -119,7 +135,8 @@ final class RedisClient {
     }
 
     /// Reads every reply, so that the connection stays usable after a refusal.
-    private static String exchange(LocalConnection connection, List<List<String>> commands) throws IOException {
+    private List<String> exchange(LocalConnection connection, List<List<String>> commands) throws IOException {
+        onRequest.run();
         var request = new StringBuilder();
         for (var command : commands) {
             request.append('*').append(command.size()).append("\r\n");
@@ -133,11 +150,11 @@ final class RedisClient {
             read(connection);
             throw e;
         }
-        var reply = "";
+        var replies = new ArrayList<String>();
         var refusals = new ArrayList<Refused>();
         for (int left = commands.size(); left > 0; left--) {
             try {
-                reply = read(connection);
+                replies.add(read(connection));
             } catch (Refused e) {
                 refusals.add(e);
             }
@@ -145,7 +162,7 @@ final class RedisClient {
         if (!refusals.isEmpty()) {
             throw refusals.getFirst();
         }
-        return reply;
+        return replies;
     }
 
     private static String read(LocalConnection connection) throws IOException {

@@ -33,21 +33,24 @@ record RedisSettings(Optional<Path> appendFile, boolean snapshots, boolean stops
     private static final int MAX_INCLUDE_DEPTH = 4;
 
     static RedisSettings of(RedisClient redis, List<String> overridden) throws IOException {
-        var minReplicas = redis.setting("min-replicas-to-write");
-        var appendFile = redis.setting("appendonly").equals("yes")
-                ? Optional.of(appendFile(redis))
-                : Optional.<Path>empty();
-        return new RedisSettings(appendFile, !redis.setting("save").isEmpty(),
-                redis.setting("stop-writes-on-bgsave-error").equals("yes"),
+        var values = redis.settings("min-replicas-to-write", "appendonly", "appenddirname", "appendfilename", "save",
+                "stop-writes-on-bgsave-error", "appendfsync", "no-appendfsync-on-rewrite");
+        var minReplicas = values.getOrDefault("min-replicas-to-write", "");
+        return new RedisSettings(Optional.of(appendFile(values)).filter(_ -> "yes".equals(values.get("appendonly"))),
+                !"".equals(values.get("save")), "yes".equals(values.get("stop-writes-on-bgsave-error")),
                 minReplicas.isEmpty() ? 0 : Long.parseLong(minReplicas),
-                redis.setting("appendfsync").equals("no") || redis.setting("no-appendfsync-on-rewrite").equals("yes")
+                "no".equals(values.get("appendfsync")) || "yes".equals(values.get("no-appendfsync-on-rewrite"))
                         ? WRITEBACK_MILLIS
                         : SYNC_MILLIS,
                 overridden);
     }
 
     static Path appendFile(RedisClient redis) throws IOException {
-        return Path.of(redis.setting("appenddirname"), redis.setting("appendfilename"));
+        return appendFile(redis.settings("appenddirname", "appendfilename"));
+    }
+
+    private static Path appendFile(Map<String, String> values) {
+        return Path.of(values.getOrDefault("appenddirname", ""), values.getOrDefault("appendfilename", ""));
     }
 
     static List<String> overriddenIn(String configFile) throws IOException {
@@ -131,7 +134,7 @@ record RedisSettings(Optional<Path> appendFile, boolean snapshots, boolean stops
                 && number(info, "connected_clients") + number(info, "connected_slaves") >= number(info, "maxclients");
     }
 
-    static long number(Map<String, String> info, String field) {
+    private static long number(Map<String, String> info, String field) {
         return Long.parseLong(info.getOrDefault(field, "0"));
     }
 }

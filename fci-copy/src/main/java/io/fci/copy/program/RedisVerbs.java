@@ -2,6 +2,7 @@ package io.fci.copy.program;
 
 import io.fci.copy.driver.CopyIdentity;
 import io.fci.copy.driver.DurableFile;
+import io.fci.copy.driver.SharedSignals;
 import io.fci.core.command.Command.Report;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.state.CopyPosition;
@@ -33,7 +34,7 @@ final class RedisVerbs implements DriverVerbs {
     private static final long SETTINGS_MILLIS = 2_000;
 
     private final Path socket = Files.createTempDirectory("fci-redis").resolve("socket");
-    private final RedisClient redis = new RedisClient(socket);
+    private final RedisClient redis;
     private final Instant started = Files.getLastModifiedTime(socket.getParent()).toInstant();
     private final String node;
     private final LongSupplier monotonicNanos;
@@ -58,7 +59,8 @@ final class RedisVerbs implements DriverVerbs {
     private volatile Optional<RedisCloneProgress> clone = Optional.empty();
     private volatile RedisFullSyncs fullSyncs = new RedisFullSyncs();
 
-    RedisVerbs(String node, LongSupplier monotonicNanos) throws IOException {
+    RedisVerbs(String node, LongSupplier monotonicNanos, SharedSignals signals) throws IOException {
+        this.redis = new RedisClient(socket, () -> signals.requestSent = true);
         this.monotonicNanos = monotonicNanos;
         this.node = node;
     }
@@ -152,7 +154,8 @@ final class RedisVerbs implements DriverVerbs {
                 : Optional.<FormerData>empty();
         return new Report(RedisPositions.isPrimary(info), dataId, OptionalLong.of(position.term()), position.offset(),
                 "up".equals(info.get("master_link_status")), followers(info),
-                current.facts(info, former, unloadedDump.filter(Files::exists), fullSyncs.observe(info, millis())));
+                current.facts(info, former, unloadedDump.filter(Files::exists),
+                        fullSyncs.observe(info, place, millis())));
     }
 
     /// @param writer the group that has last used the data

@@ -89,7 +89,9 @@ public final class VerbDriver implements CopyDriver {
             SharedSignals signals, Runnable wake) throws CopyFailure, IOException {
         int split = 1 + Integer.parseInt(arguments.getFirst());
         var driver = arguments.subList(1, split);
-        var verbs = driver.equals(List.of("redis")) ? new RedisVerbs(node, monotonicNanos) : new ProgramVerbs(driver);
+        var verbs = driver.equals(List.of("redis"))
+                ? new RedisVerbs(node, monotonicNanos, signals)
+                : new ProgramVerbs(driver);
         return new VerbDriver(verbs, arguments.subList(split, arguments.size()), identity, signals, wake);
     }
 

@@ -106,14 +106,18 @@ class RedisDriverTest extends RedisFixture {
     void aCloneThatOverflowsThePrimarysBufferNamesTheLimitAndEndsOnceItIsRaised() throws Exception {
         group.start(n1, "replicated");
         group.call(n1, "CONFIG", "SET", "client-output-buffer-limit", "replica 1mb 0 0", "rdb-key-save-delay",
-                "500000");
+                "3000000");
         n2.start().order(group.follow());
         Await.until("the primary has dropped the clone, which points to it", () -> {
-            group.call(n1, "EVAL", "redis.call('set', 'large', string.rep('x', 2000000))", "0");
-            return n2.status().details().facts().remarks().contains("client-output-buffer-limit");
+            var remarks = n2.status().details().facts().remarks();
+            // From Redis 7.2, an attempt that is dropped at once is too short to be seen.
+            if (remarks.contains("receiving all")) {
+                group.call(n1, "EVAL", "redis.call('set', 'large', string.rep('x', 2000000))", "0");
+            }
+            return remarks.contains("client-output-buffer-limit");
         });
         assertThat(Integer.parseInt(group.info(n1, "sync_full"))).isGreaterThan(1);
-        group.call(n1, "CONFIG", "SET", "client-output-buffer-limit", "replica 256mb 0 0");
+        group.call(n1, "CONFIG", "SET", "client-output-buffer-limit", "replica 256mb 0 0", "rdb-key-save-delay", "0");
         group.awaitCaughtUp(n2);
         assertThat(group.keys(n2)).containsExactlyInAnyOrder("replicated", "large");
     }

@@ -66,6 +66,28 @@ class RedisRefusalTest {
         }
     }
 
+    /// Redis then answers one request per round, as it does while it loads a large dump. The daemon would kill a copy
+    /// that is silent for the sum of a step's requests.
+    @Test
+    void theCopyKeepsReportingWhileEachAnswerIsSlow() throws Exception {
+        group.set(n1, "enable-debug-command yes");
+        group.start(n1, "key");
+        // With two clients, one always has a command waiting.
+        var other = new BackgroundJob<>(() -> group.call(n1, "-r", "-1", "DEBUG", "SLEEP", "1"), () -> {});
+        try {
+            group.call(n1, "DEBUG", "SLEEP", "1");
+            for (int i = 0; i < 3; i++) {
+                int before = n1.statuses().size();
+                group.call(n1, "-r", "3", "DEBUG", "SLEEP", "1");
+                assertThat(n1.statuses()).hasSizeGreaterThan(before).allMatch(each -> each.trouble().isEmpty());
+            }
+            assertThat(n1.statuses()).as("what extends the time for a demotion").anyMatch(CopyStatus::saving);
+        } finally {
+            other.cancel();
+            n1.crash();
+        }
+    }
+
     @Test
     void aDemotionNeedsNoChannel() throws Exception {
         group.start(n1, "key");

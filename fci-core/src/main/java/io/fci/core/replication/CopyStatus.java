@@ -17,7 +17,8 @@ import java.util.SortedMap;
 /// @param trouble why the server does not work; empty if it does
 /// @param details with the exact backlog
 /// @param primary present once the promotion is complete
-/// @param saving the server is stopping, and its save makes progress; or it waits for a standby to get its last writes
+/// @param saving the server is stopping, and its save makes progress; or it waits for a standby to get its last writes;
+///        or it is a primary that answers slowly
 /// @param replayLag in bytes; present while a PostgreSQL standby streams and replays
 /// @param warnings for its node to report; each text follows the name of the copy
 public record CopyStatus(String run, CopyReport.Phase phase, String dataId, CopyPosition position,

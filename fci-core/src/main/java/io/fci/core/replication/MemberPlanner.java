@@ -83,7 +83,9 @@ public final class MemberPlanner {
         verdicts.remove(node);
         if (reached >= mark.offset() && lagMillis < MAX_JOIN_LAG_MILLIS) {
             verdicts.put(node, Optional.of(run));
-        } else if (lagMillis >= CopyStanding.MAX_LAG_MILLIS || isDrained(state, group, node)) {
+        } else if ((reached < mark.offset() && lagMillis >= CopyStanding.MAX_LAG_MILLIS)
+                || isDrained(state, group, node)) {
+            // One that has reached its mark only seems that far behind, because the primary's statuses are slow.
             verdicts.put(node, Optional.empty());
         }
         marks.put(node, reached >= mark.offset() ? fresh : mark);
