@@ -114,10 +114,7 @@ final class CopyKeeperTwin {
             }
 
             private void await(long deadline) {
-                waitWhile(this, () -> controller.isPreparing(deadline), () -> {
-                    controller.finishPreparation(epoch);
-                    stop.begin(this::end);
-                });
+                waitWhile(this, () -> controller.advancePreparation(epoch, deadline), () -> stop.begin(this::end));
             }
 
             @Override

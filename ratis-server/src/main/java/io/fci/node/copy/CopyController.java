@@ -33,6 +33,8 @@ public final class CopyController {
     public static final long DEMOTION_POLL_MILLIS = 50;
     static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final long MAX_PREPARATION_MILLIS = 30_000;
+    /// Enough for an election.
+    private static final long MAX_RECORDING_MILLIS = 2_000;
     /// A copy connects within this time if it runs at all.
     private static final long CONNECT_MILLIS = 1_000;
 
@@ -140,7 +142,7 @@ public final class CopyController {
 
     /// The longest time until the next [#decide].
     public Duration pause() {
-        return reports.awaitsRetry() || changes.awaitsRetry()
+        return reports.awaitsRetry() || changes.awaitsRetry() || preparations.awaitsRetry()
                 ? Duration.ofMillis(SerialProposer.RETRY_MILLIS)
                 : INTERVAL;
     }
@@ -228,7 +230,7 @@ public final class CopyController {
 
     /// Lets the primary prepare a planned stop.
     ///
-    /// @return the deadline for [#isPreparing]; empty if there is nothing to prepare
+    /// @return the deadline for [#advancePreparation]; empty if there is nothing to prepare
     public OptionalLong beginPreparation(long epoch, Duration limit) {
         if (group().filter(group -> role.mayPrepare(context.state().get(), group, epoch)).isEmpty()) {
             return OptionalLong.empty();
@@ -238,15 +240,26 @@ public final class CopyController {
         return OptionalLong.of(deadline);
     }
 
-    public boolean isPreparing(long deadline) {
-        return role.isLeaving() && now() < deadline && servingPrimary().filter(each -> !each.prepared()).isPresent();
-    }
-
-    public void finishPreparation(long epoch) {
-        if (role.isLeaving() && role.finishPreparation() && servingPrimary().isPresent()) {
-            // If this is lost, the recorded outage includes the preparation.
+    /// The primary also serves until the log has recorded the end of the preparation. The outage counts from that
+    /// entry, and a stop while the log has no leader would make clients wait for the election too.
+    ///
+    /// @return whether the stop has to wait, and ask again after the next [#decide]
+    public boolean advancePreparation(long epoch, long deadline) {
+        var primary = servingPrimary().filter(_ -> role.isLeaving());
+        if (primary.isEmpty()) {
+            return false;
+        }
+        if (now() < deadline && !primary.get().prepared()) {
+            return true;
+        }
+        boolean first = role.finishPreparation(now());
+        if (now() - role.preparedAt() >= MAX_RECORDING_MILLIS) {
+            return false;
+        }
+        if (first || (preparations.isFree() && !preparations.wasAccepted())) {
             preparations.propose(new Command.PrimaryPrepared(name, context.self(), epoch));
         }
+        return !preparations.wasAccepted();
     }
 
     private Optional<CopyStatus.Primary> servingPrimary() {

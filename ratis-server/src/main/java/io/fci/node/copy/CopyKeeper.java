@@ -155,11 +155,8 @@ final class CopyKeeper implements CopyLink.Receiver, AutoCloseable {
 
     synchronized void prepareStop(long epoch, Duration limit) throws InterruptedException {
         var deadline = controller.beginPreparation(epoch, limit);
-        if (deadline.isPresent()) {
-            while (controller.isPreparing(deadline.getAsLong())) {
-                wait(CopyController.INTERVAL.toMillis());
-            }
-            controller.finishPreparation(epoch);
+        while (deadline.isPresent() && controller.advancePreparation(epoch, deadline.getAsLong())) {
+            wait(CopyController.INTERVAL.toMillis());
         }
     }
 

@@ -18,6 +18,7 @@ final class RoleProgress {
     private long leavingSince;
     /// The latest epoch whose preparation is over.
     private long preparedEpoch;
+    private long preparedAt;
     /// The latest epoch whose process has been replaced.
     private long exitedEpoch;
 
@@ -88,10 +89,15 @@ final class RoleProgress {
     }
 
     /// @return false if the preparation of this epoch was over already
-    boolean finishPreparation() {
+    boolean finishPreparation(long now) {
         boolean first = preparedEpoch != epoch;
         preparedEpoch = epoch;
+        preparedAt = first ? now : preparedAt;
         return first;
+    }
+
+    long preparedAt() {
+        return preparedAt;
     }
 
     void stop(long stopped) {

@@ -35,6 +35,11 @@ final class SerialProposer {
         });
     }
 
+    /// Of the last proposal; false while that is under way.
+    boolean wasAccepted() {
+        return freeAt == Long.MIN_VALUE;
+    }
+
     boolean awaitsRetry() {
         return freeAt != Long.MAX_VALUE && !isFree();
     }
