@@ -111,6 +111,17 @@ public final class CopyRules {
         var known = before.report().map(CopyFaults::of).orElse(List.of());
         CopyFaults.of(report).stream().filter(fault -> !known.contains(fault)).forEach(fault -> event(turn,
                 Severity.WARNING, EventCode.COPY_IMPAIRED, group, c.node(), MessageCode.COPY_IMPAIRED, fault));
+        if (Feature.COPY_RECOVERIES.isIn(turn.state()) && !known.isEmpty() && CopyFaults.of(report).isEmpty()
+                && isStillChecked(group, before, report)) {
+            event(turn, Severity.INFO, EventCode.COPY_RECOVERED, group, c.node(), MessageCode.COPY_RECOVERED);
+        }
+    }
+
+    /// Faults also disappear when their checks end, as in a restart, a rebuild or a change of the primary.
+    private static boolean isStillChecked(Group group, Copy before, CopyReport report) {
+        return group.isToRun() && group.replication().isPromoted() && before.discard().isEmpty()
+                && report.offer().isEmpty() && before.report()
+                        .filter(last -> last.run().equals(report.run()) && last.phase() == report.phase()).isPresent();
     }
 
     private static boolean isTooLarge(CopyFacts facts) {

@@ -223,6 +223,8 @@ public enum EventCode {
     COLLATION_CHANGE_ACCEPTED,
     /// A copy's volume or server has a fault that a restart would not repair. Severity: warning.
     COPY_IMPAIRED,
+    /// The faults of a copy are over, and it has not restarted. Severity: info.
+    COPY_RECOVERED,
     /// A request stops the last running copy of a group without persistence. Severity: warning.
     LAST_COPY_STOPS,
     /// A [copy](replication.md) has become the primary. Severity: info.

@@ -225,6 +225,8 @@ public enum Feature {
     COPY_SELF_TESTS(6),
     /// PostgreSQL honours `listen_addresses`, which may be a parameter. Older groups are [Replication#unrestricted].
     RESTRICTED_ACCESS(6),
+    /// The end of a copy's faults is an event.
+    COPY_RECOVERIES(6),
     /// A [NodeWarning] may be about a group that the node runs.
     SERVICE_WARNINGS(6),
     /// The warning about a command that the leader rejected because the rules threw has a kind of its own.

@@ -177,6 +177,7 @@ public final class Wording {
             case UPDATE_NEEDS_MOVE -> "the primary on {0} has no persistence, so it is updated only after a move: {1}";
             case COPY_NOT_READY -> "the updated copy on {0} has not caught up within {1}";
             case COPY_IMPAIRED -> "the copy of {0} on {1} is impaired: {2}";
+            case COPY_RECOVERED -> "the copy of {0} on {1} is no longer impaired";
             case HAS_FULL_COPY -> "has a copy that cannot store more data";
             case VOLUME_STALLED -> "its data volume does not respond";
             case VOLUME_FAILS -> "its data volume refuses writes";
