@@ -6,6 +6,7 @@ import io.fci.core.state.ChildGroups;
 import io.fci.core.state.Copy;
 import io.fci.core.state.CopyFacts;
 import io.fci.core.state.CopyReport;
+import io.fci.core.state.CopyStanding;
 import io.fci.core.state.Group;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.NodeName;
@@ -82,6 +83,8 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                 current.map(each -> CopyFaults.of(each).stream().map(Wording::of).collect(Collectors.joining("; "))),
                 Optional.of(MessageCode.COPY_REVERTED).filter(_ -> reverted).map(code -> Wording.of(code.of())),
                 Optional.of("it has restarted, and its position is checked before a failover").filter(_ -> unverified),
+                Optional.of("it had fallen behind the last primary")
+                        .filter(_ -> CopyStates.keepsLastWrites(state, group) && isLeftBehind(group, copy)),
                 report.map(each -> each.details().note()), report.map(each -> each.details().facts().remarks()),
                 CopySettings.of(state, group, node).filter(CopySettings.PENDING::equals)
                         .map(_ -> "it has not loaded the group's settings yet"),
@@ -110,6 +113,15 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                         && !hasOtherData(copy, rebuildWaits.isPresent()),
                 current.filter(each -> each.details().isImpaired()).isEmpty(),
                 details.flatMap(Optional::stream).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")));
+    }
+
+    /// Without a primary, no standby reports that it does not stream. If no copy is a member, as after a recovery of the
+    /// cluster, the level only means that nothing is known.
+    private static boolean isLeftBehind(Group group, Copy copy) {
+        var replication = group.replication();
+        return group.owner().isEmpty() && copy.standing().level() == CopyStanding.Level.BEHIND
+                && replication.term().number() > 0
+                && replication.copies().values().stream().anyMatch(each -> each.standing().isMember());
     }
 
     /// The owner does not report when the failed process has stopped, which can take its whole stop timeout.
@@ -205,7 +217,9 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                     yield Condition.KEPT;
                 }
                 if (CopyStates.policy(group).asynchronous()) {
-                    yield CopyStates.isCatchingUp(state, group, node) ? Condition.CATCHING_UP : Condition.ONLINE;
+                    yield CopyStates.isCatchingUp(state, group, node) || isLeftBehind(group, copy)
+                            ? Condition.CATCHING_UP
+                            : Condition.ONLINE;
                 }
                 yield !copy.dataId().equals(report.dataId()) || CopyStates.isReverted(state, group, node)
                         ? Condition.CATCHING_UP

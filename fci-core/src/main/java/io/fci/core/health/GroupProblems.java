@@ -10,6 +10,7 @@ import io.fci.core.placement.Placement;
 import io.fci.core.placement.ProbeResults;
 import io.fci.core.placement.RequirementResults;
 import io.fci.core.placement.RollingUpdate;
+import io.fci.core.placement.Shutdown;
 import io.fci.core.placement.StartOrder;
 import io.fci.core.state.ChildGroups;
 import io.fci.core.state.CopyFacts;
@@ -342,6 +343,8 @@ final class GroupProblems {
     private Optional<String> resumption(Group child) {
         return state.node(ChildGroups.nodeOf(child))
                 .filter(node -> node.isUp() && !ChildGroups.isExpected(state, child))
-                .map(node -> "run 'fci resume " + node.name() + "'");
+                .map(node -> Shutdown.isMarked(state, node)
+                        ? "start " + node.name() + " again after its shutdown"
+                        : "run 'fci resume " + node.name() + "'");
     }
 }

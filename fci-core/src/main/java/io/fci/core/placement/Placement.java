@@ -11,6 +11,7 @@ import io.fci.core.state.Ownership.Unowned;
 import io.fci.core.state.RequirementState;
 import io.fci.core.state.State;
 import io.fci.core.state.Takeover;
+import io.fci.core.status.CopyStates;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -144,11 +145,18 @@ public final class Placement {
 
     /// Nodes that could take the group if its owner were lost now, the one that would first; empty: it has no redundancy.
     public static List<NodeName> standby(State state, Group group) {
-        return group.owner().filter(owner -> (group.hasOutsideService() && group.takeover() == Takeover.LEASE)
+        if (group.owner().filter(owner -> (group.hasOutsideService() && group.takeover() == Takeover.LEASE)
                 || !Majority.remains(state, List.of(owner.node())) || MemberOffers.waitsAfterOwnerLoss(state, group))
-                .isPresent()
-                        ? List.of()
-                        : afterOwnerLoss(state, group);
+                .isPresent()) {
+            return List.of();
+        }
+        var nodes = afterOwnerLoss(state, group);
+        if (!CopyStates.keepsLastWrites(state, group)) {
+            return nodes;
+        }
+        // The asynchronous copy with the most data takes over.
+        var current = nodes.stream().filter(node -> !CopyStates.isCatchingUp(state, group, node)).toList();
+        return current.isEmpty() ? nodes : current;
     }
 
     /// Like [#expected], but may name a node that is not eligible yet: a required standby is lost with the owner,

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fci.core.command.Command;
 import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
+import io.fci.core.explain.CopyView;
 import io.fci.core.explain.Explain;
 import io.fci.core.health.ObservedHealth;
 import io.fci.core.health.Problem;
@@ -65,6 +66,7 @@ class MemberTest {
         cluster.runFor(2_000);
         assertThat(isIntact(B)).isFalse();
         assertThat(isIntact(C)).isTrue();
+        assertThat(Placement.standby(cluster.state, cluster.db())).containsExactly(C);
         assertThat(cluster.move(B)).isInstanceOf(Outcome.Refused.class);
         copy(B).lags = false;
         cluster.runFor(500);
@@ -95,6 +97,30 @@ class MemberTest {
 
         assertThat(listed).isEqualTo(cluster.owner(DB).isPresent())
                 .isEqualTo(persistence == FinalPosition.Persistence.NONE);
+    }
+
+    @Test
+    void aStaleCopyIsNotShownAsOnlineAfterItsPrimaryIsLost() {
+        cluster.startDatabase(true);
+        List.of(B, C).forEach(node -> copy(node).lags = true);
+        copy(A).write();
+        cluster.runFor(11_000);
+        cluster.crash(A);
+        cluster.runFor(15_000);
+
+        assertThat(cluster.owner(DB)).isEmpty();
+        assertThat(CopyView.of(cluster.state, cluster.db())).extracting(CopyView::condition).containsExactly(
+                CopyView.Condition.NODE_DOWN, CopyView.Condition.CATCHING_UP, CopyView.Condition.CATCHING_UP);
+    }
+
+    @Test
+    void nobodyIsToldToResumeANodeThatShutsDown() {
+        cluster.startDatabase(true);
+        cluster.apply(Command.DrainNode.forShutdown(cluster.state, C, false));
+        cluster.runFor(1_000);
+
+        assertThat(ObservedHealth.of(cluster.state).problems()).extracting(Problem::remedy)
+                .contains("start c again after its shutdown").noneMatch(remedy -> remedy.contains("fci resume"));
     }
 
     @Test
