@@ -342,8 +342,8 @@ tests:
       - {series: 'fci_state_stale{job="fci", instance="a"}', values: 0x30}
       - {series: 'fci_quota_used_ratio{job="fci", instance="a", limit="bytes"}', values: 0.85x30}
       - {series: 'fci_quota_used_ratio{job="fci", instance="a", limit="groups"}', values: 0.79x30}
-      - {series: 'fci_certificate_expiry_timestamp_seconds{job="fci", instance="a"}', values: 1000000x30}
-      - {series: 'fci_certificate_expiry_timestamp_seconds{job="fci", instance="b"}', values: 1300000x30}
+      - {series: 'fci_certificate_expiry_timestamp_seconds{job="fci", instance="a"}', values: 2500000x30}
+      - {series: 'fci_certificate_expiry_timestamp_seconds{job="fci", instance="b"}', values: 2670000x30}
       - {series: 'fci_node_warnings{job="fci", instance="a", node="a"}', values: 0x30}
       - {series: 'fci_node_warnings{job="fci", instance="a", node="b"}', values: 2x30}
     alert_rule_test:
@@ -359,7 +359,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: fci, severity: warning, instance: a}
             exp_annotations:
-              summary: A certificate of a expires within 14 days.
+              summary: A certificate of a expires within 30 days.
               runbook: docs/troubleshooting.md#fcicertificateexpiring
       - {alertname: FciNodeWarning, eval_time: 14m}
       - alertname: FciNodeWarning
@@ -369,6 +369,23 @@ tests:
             exp_annotations:
               summary: Node b reports a problem.
               runbook: docs/troubleshooting.md#fcinodewarning
+
+  - name: users
+    interval: 5m
+    input_series:
+      - {series: 'fci_state_stale{job="fci", instance="a"}', values: 0x320}
+      - {series: 'fci_user_expiry_timestamp_seconds{job="fci", instance="a", user="guest"}', values: 3600x320}
+      - {series: 'fci_user_expiry_timestamp_seconds{job="fci", instance="a", user="soon"}', values: 2500000x320}
+      - {series: 'fci_user_expiry_timestamp_seconds{job="fci", instance="a", user="later"}', values: 7000000x320}
+    alert_rule_test:
+      - {alertname: FciUserExpiring, eval_time: 30m}
+      - alertname: FciUserExpiring
+        eval_time: 25h
+        exp_alerts:
+          - exp_labels: {job: fci, severity: warning, user: soon}
+            exp_annotations:
+              summary: User soon expires within 30 days.
+              runbook: docs/troubleshooting.md#fciuserexpiring
 
   - name: fencing
     interval: 1m

@@ -192,12 +192,23 @@ groups:
           runbook: docs/troubleshooting.md#fciquotanearlyfull
 
       - alert: FciCertificateExpiring
-        expr: fci_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        expr: fci_certificate_expiry_timestamp_seconds - time() < 30 * 86400
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "A certificate of {{ $labels.instance }} expires within 14 days."
+          summary: "A certificate of {{ $labels.instance }} expires within 30 days."
           runbook: docs/troubleshooting.md#fcicertificateexpiring
+
+      # A user that is added for some hours expires before this fires.
+      - alert: FciUserExpiring
+        expr: |
+          max by (job, cluster, user) (fci_user_expiry_timestamp_seconds and on (job, instance) fci_state_stale == 0)
+            - time() > 0 < 30 * 86400
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "User {{ $labels.user }} expires within 30 days."
+          runbook: docs/troubleshooting.md#fciuserexpiring
 
       - alert: FciFencingDeviceFailed
         expr: max by (job, cluster, node, device) (fci_fencing_device_ok and on (job, instance) fci_state_stale == 0) == 0

@@ -11,7 +11,10 @@ declare namespace Api {
   interface Problem {
     code: string; severity: string; subject: string; startTime?: string; message: string; remedy: string;
   }
-  interface Health { verdict: string; severity?: string; problems?: Problem[]; omittedProblems?: number }
+  interface Reminder { code: string; subject: string; message: string; remedy: string }
+  interface Health {
+    verdict: string; severity?: string; problems?: Problem[]; omittedProblems?: number; reminders?: Reminder[];
+  }
   interface Suggestion { text: string; command?: string }
   interface Failure { message?: string; suggestions?: Suggestion[] }
   interface Hold { reason?: string; by?: string; since?: string; until?: string }

@@ -27,6 +27,16 @@ export function ProblemList({ problems }) {
   </ul>`;
 }
 
+/** @param {{reminders: Api.Reminder[]}} props */
+export function ReminderList({ reminders }) {
+  return html`<ul class="rows problems">
+    ${reminders.map(({ message, remedy }) => html`<li>
+      <${Icon} tone="idle" />
+      <div>${message}<div class="muted">Next: ${remedy}.</div></div>
+    </li>`)}
+  </ul>`;
+}
+
 /** For the page of their subject. @param {{problems: Api.Problem[]}} props */
 export function ProblemNotes({ problems }) {
   return problems.map((problem) => html`<${Note} tone=${problemTone(problem)}>

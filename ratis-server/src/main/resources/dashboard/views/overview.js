@@ -7,7 +7,7 @@ import { html } from "../html.js";
 import { Age, Card, ChangeSummary, Facts, Icon, NodeBadge, ObjectLink, paginate, stateLook } from "../parts/basics.js";
 import { CopyList } from "../parts/copies.js";
 import { EventList } from "../parts/events.js";
-import { ProblemList } from "../parts/problems.js";
+import { ProblemList, ReminderList } from "../parts/problems.js";
 import { href } from "../router.js";
 import { useMemo } from "../vendor/hooks.js";
 import { copiesOn, groupAddresses, groupHosts } from "./groups.js";
@@ -65,6 +65,13 @@ function Attention({ cluster, query }) {
   return html`<${Card} id="attention" title="Needs attention" aside=${toggle}>
     <${ProblemList} problems=${shown} />${pager}${omitted}
   <//>`;
+}
+
+/** @param {{cluster: import("../data/store.js").Cluster}} props */
+function Reminders({ cluster }) {
+  const reminders = cluster.health?.reminders ?? [];
+  if (reminders.length === 0 || freshness(cluster) !== "live") return null;
+  return html`<${Card} id="reminders" title="Reminders"><${ReminderList} reminders=${reminders} /><//>`;
 }
 
 /** A group may have a standby copy, and still lack the quorum for a failover. @param {Api.Group} group */
@@ -153,6 +160,7 @@ export function Overview(props) {
   return html`
     <${Headline} ...${props} />
     <${Attention} ...${props} />
+    <${Reminders} ...${props} />
     <h2 class="hidden">Nodes and their groups</h2>
     <div class="nodes">
       ${nodes.map((node) => html`<${NodeCard} key=${node.name} node=${node} groups=${owned.get(node.name) ?? []}

@@ -20,6 +20,7 @@ import io.fci.v1.Hold;
 import io.fci.v1.Node;
 import io.fci.v1.NodeStatus;
 import io.fci.v1.Problem;
+import io.fci.v1.Reminder;
 import io.fci.v1.ResponseHeader;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -78,7 +79,9 @@ final class OverviewWriter {
             } else if (!inProblems) {
                 json.close(']').name("health").open('{').field("verdict", health.getVerdict().name())
                         .field("severity", health.getSeverityValue() == 0 ? "" : health.getSeverity().name())
-                        .name("omittedProblems").literal(health.getOmittedProblems()).name("problems").open('[');
+                        .name("omittedProblems").literal(health.getOmittedProblems())
+                        .objects("reminders", health.getRemindersList(), this::writeReminder)
+                        .name("problems").open('[');
                 inProblems = true;
             } else if (problems.hasNext()) {
                 writeProblem(problems.next());
@@ -100,6 +103,11 @@ final class OverviewWriter {
                 .field("subject", problem.getSubject())
                 .field("startTime", problem.hasStartTime() ? text(problem.getStartTime()) : "")
                 .field("message", problem.getMessage()).field("remedy", problem.getRemedy()).close('}');
+    }
+
+    private void writeReminder(Reminder reminder) {
+        json.field("code", reminder.getCode()).field("subject", reminder.getSubject())
+                .field("message", reminder.getMessage()).field("remedy", reminder.getRemedy());
     }
 
     private void writeHeader(ResponseHeader header) {

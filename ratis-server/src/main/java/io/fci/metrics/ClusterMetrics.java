@@ -40,6 +40,10 @@ final class ClusterMetrics {
         writeNodes(out, state);
         writeFencing(out, List.copyOf(state.nodes().values()));
         writeNotifications(out, state);
+        out.gauges("fci_user_expiry_timestamp_seconds",
+                "Unix time at which the user expires; absent without an expiry, and once revoked. Labels: user.",
+                state.access().active().stream().filter(user -> user.expiresMillis().isPresent()).toList(),
+                user -> Labels.of("user", user.name()), user -> user.expiresMillis().getAsLong() / 1e3);
     }
 
     /// Every verdict and code has a series, so that an alert sees a problem end.

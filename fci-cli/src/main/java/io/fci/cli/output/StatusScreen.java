@@ -32,7 +32,8 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
         if (!quorum) {
             var present = health.getProblemsList().stream().filter(each -> OBSERVED_LOCALLY.contains(each.getCode()))
                     .toList();
-            var rest = health.toBuilder().clearProblems().clearOmittedProblems().addAllProblems(present);
+            var rest = health.toBuilder().clearProblems().clearOmittedProblems().clearReminders()
+                    .addAllProblems(present);
             health = (present.isEmpty() ? rest.clearSeverity() : rest).build();
         }
     }
@@ -47,6 +48,14 @@ public record StatusScreen(ResponseHeader header, MembershipSummary members, Lis
             lines.add("");
             lines.add("  ATTENTION");
             lines.addAll(attention);
+        }
+        if (health.getRemindersCount() > 0) {
+            lines.add("");
+            lines.add("  REMINDERS");
+            for (var reminder : health.getRemindersList()) {
+                lines.addAll(LineWrap.after("  - ", reminder.getMessage(), TerminalWidth.columns()));
+                lines.addAll(LineWrap.after("      ", "next: " + reminder.getRemedy(), TerminalWidth.columns()));
+            }
         }
         lines.add("");
         if (!quorum) {

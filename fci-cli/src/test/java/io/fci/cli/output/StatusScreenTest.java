@@ -41,6 +41,19 @@ class StatusScreenTest {
     }
 
     @Test
+    void aReminderIsShownWithAQuorumAndPassesTheCheck() {
+        var health = ClusterHealth.newBuilder().setVerdict(ClusterHealth.Verdict.VERDICT_OK);
+        health.addRemindersBuilder().setMessage("user bob expires").setRemedy("extend it");
+        var header = ResponseHeader.getDefaultInstance();
+
+        assertThat(new StatusScreen(header, NODES, List.of(), true, health.build()).lines(false))
+                .containsSequence("  REMINDERS", "  - user bob expires", "      next: extend it")
+                .doesNotContain("  ATTENTION");
+        assertThat(CheckCode.of(health.build())).isEqualTo(CheckCode.OK);
+        assertThat(new StatusScreen(header, NODES, List.of(), false, health.build()).json()).doesNotContain("bob");
+    }
+
+    @Test
     void theToleranceIsAlwaysShown() {
         assertThat(screen(1, true).lines(false)).contains("Tolerates 1 more node failure.");
         assertThat(screen(1, true).json()).contains("\"failuresTolerated\": 1");

@@ -13,13 +13,15 @@ import java.util.function.Predicate;
 /// The one health result that the API, the command, the dashboard and the metrics show.
 ///
 /// @param problems critical ones first; within a severity, those of nodes come before the groups that they affect
-public record ClusterHealth(Verdict verdict, List<Problem> problems) {
+/// @param reminders empty unless the state is current
+public record ClusterHealth(Verdict verdict, List<Problem> problems, List<HealthReminder> reminders) {
     public enum Verdict {
         OK, DEGRADED, NO_QUORUM, UNKNOWN
     }
 
     public ClusterHealth {
         problems = List.copyOf(problems);
+        reminders = List.copyOf(reminders);
     }
 
     /// The problems that follow from one revision alone. Finding them places every group, so callers keep the result.
@@ -57,12 +59,15 @@ public record ClusterHealth(Verdict verdict, List<Problem> problems) {
         all.addAll(CrashLoops.of(survey.state(), view.clusterTime()));
         var problems = all.stream().filter(problem -> problem.subject().group().map(groups::test).orElse(true))
                 .sorted(Comparator.comparing(problem -> problem.code().severity())).toList();
+        var reminders = view.contact() instanceof Contact.Current
+                ? UserExpiry.reminders(survey.state().access(), view.wall())
+                : List.<HealthReminder>of();
         return new ClusterHealth(switch (view.contact()) {
             case Contact.NoQuorum _ -> Verdict.NO_QUORUM;
             case Contact.Behind _ -> Verdict.UNKNOWN;
             case Contact.Current _ when survey.state().clusterId().isEmpty() -> Verdict.UNKNOWN;
             case Contact.Current _ -> problems.isEmpty() ? Verdict.OK : Verdict.DEGRADED;
-        }, problems);
+        }, problems, reminders);
     }
 
     private static Problem noQuorum(State state, LocalView view, Contact.NoQuorum lost) {

@@ -31,6 +31,8 @@ public final class ClusterHealthWriter {
             }
             out.addProblems(written);
         }
+        health.reminders().forEach(reminder -> out.addRemindersBuilder().setCode(reminder.code())
+                .setSubject(reminder.subject()).setMessage(reminder.message()).setRemedy(reminder.remedy()));
         return out.setOmittedProblems(problems.size() - out.getProblemsCount()).build();
     }
 

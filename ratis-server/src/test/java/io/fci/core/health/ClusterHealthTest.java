@@ -43,7 +43,7 @@ class ClusterHealthTest {
 
     @Test
     void aLostVoterIsAWarningAndAnUnplannedOutageIsCritical() {
-        assertThat(ObservedHealth.of(after())).isEqualTo(new ClusterHealth(Verdict.OK, List.of()));
+        assertThat(ObservedHealth.of(after())).isEqualTo(new ClusterHealth(Verdict.OK, List.of(), List.of()));
         assertThat(codes(after("lost a"))).containsExactly(ProblemCode.GROUP_DOWN, ProblemCode.NODE_DOWN,
                 ProblemCode.QUORUM_AT_RISK);
         assertThat(ObservedHealth.of(after("online-all sql")).problems())
