@@ -137,7 +137,7 @@ declare namespace Api {
   }
   interface Event {
     name: string; time: string; severity: string; reason: string; subject?: string; node?: string; message: string;
-    cause?: string; incident?: string;
+    cause?: string; incident?: string; author?: string;
   }
   interface Incident {
     name: string; state: string; subject: string; message: string; severity: string;

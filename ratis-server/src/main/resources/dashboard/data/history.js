@@ -12,6 +12,11 @@ export function eventObject({ subject = "" }) {
   return subject.split("/", 2).join("/").split("@")[0];
 }
 
+/** Empty for what FCI did by itself. @param {{author?: string}} event */
+export function authorLabel({ author }) {
+  return author && author !== "system:fci" ? `By ${author}` : "";
+}
+
 /** @param {Api.Incident} incident */
 export function incidentLabel({ name, state, startTime }) {
   return `Incident ${shortName(name)}, ${enumText(state)}; began ${clockText(startTime)}`;
@@ -34,7 +39,7 @@ export function searchHistory({ events, incidents }, search) {
   return {
     incidents: found,
     events: events.filter((event) => names.has(event.incident ?? "")
-      || matches(event, clockText(event.time), event.reason, causes.get(event.cause ?? ""))),
+      || matches(event, clockText(event.time), event.reason, authorLabel(event), causes.get(event.cause ?? ""))),
   };
 }
 

@@ -1,4 +1,4 @@
-import { incidentLabel } from "../data/history.js";
+import { authorLabel, incidentLabel } from "../data/history.js";
 import { current } from "../data/store.js";
 import { clockText, enumText } from "../format.js";
 import { html } from "../html.js";
@@ -13,9 +13,10 @@ export function eventTone({ severity }) {
 /** @param {{event: Api.Event, detailed?: boolean}} props */
 function EventRow({ event, detailed }) {
   const cause = detailed && event.cause && current().events.find(({ name }) => name === event.cause);
+  const notes = [cause && `Cause: ${cause.message}`, authorLabel(event)].filter(Boolean);
   return html`<li>
     <${RowStart} ...${event} />
-    <span class="message">${event.message}${cause && html`<small>Cause: ${cause.message}</small>`}</span>
+    <span class="message">${event.message}${notes.map((note) => html`<small>${note}</small>`)}</span>
     ${detailed && html`<code class="reason">${event.reason}</code>`}
   </li>`;
 }

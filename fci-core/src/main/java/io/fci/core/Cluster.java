@@ -42,6 +42,7 @@ import io.fci.core.command.Outcome;
 import io.fci.core.command.Proposal;
 import io.fci.core.command.Refusal;
 import io.fci.core.rules.AccessRules;
+import io.fci.core.rules.AuthorRules;
 import io.fci.core.rules.ChildCommands;
 import io.fci.core.rules.ChildRules;
 import io.fci.core.rules.ClusterRules;
@@ -150,6 +151,7 @@ public final class Cluster {
             PlannedLossRules.enforce(before, turn, proposal);
             QuotaRules.enforce(before, turn, command);
             IncidentRules.assignEvents(before, turn);
+            AuthorRules.assignEvents(before, turn);
             return accepted(before, turn, command);
         } catch (Refused refused) {
             return new Outcome.Refused(refused.refusal(turn.state(), Wording::ofRefusal));
@@ -163,6 +165,7 @@ public final class Cluster {
             case Command.RecordRefusal _ -> {
                 // Only the answer is remembered.
             }
+            case Command.RecordBackup c -> AuthorRules.recordBackup(turn, c);
             case TimePassed c -> TimeRules.passed(turn, c);
             case ClusterInit c -> ClusterRules.init(turn, c);
             case CreateGroup c -> GroupRules.create(turn, c);
@@ -263,6 +266,7 @@ public final class Cluster {
             };
             case Barrier _,Command.RecordRefusal _,TimePassed _,ClusterInit _,RaiseLevel _ -> Optional.empty();
             case ChangeAccess _,Command.ChangeSettings _,Command.OfNotifications _ -> Optional.empty();
+            case Command.RecordBackup _ -> Optional.empty();
             case Command.OfMembership _,RemoveNode _,DrainNode _,ResumeNode _ -> Optional.empty();
             case GuardUp _,NodeLost _,Command.OfInterruptions _ -> Optional.empty();
             case ReportGuard _,ReportConcerns _,ReportNetworks _,ReportLacks _,ReportProbes _ -> Optional.empty();

@@ -235,7 +235,7 @@ public final class CoreRandom {
         var facts = new TreeMap<String, String>();
         some(this::text).forEach(key -> facts.put(key, text()));
         return new Event(natural(), number(), natural(), of(Event.Severity.values()), text(), text(),
-                maybe(this::nodeName), message(), maybeNatural(), facts, maybeNatural());
+                maybe(this::nodeName), message(), maybeNatural(), facts, maybeNatural(), text());
     }
 
     Entry entry() {
@@ -250,7 +250,9 @@ public final class CoreRandom {
     Command command() {
         return switch (random.nextInt(53)) {
             case 43, 44, 45, 46 -> copyCommand();
-            case 42 -> new Command.RecordRefusal(new Requests.Refused(text(), text()));
+            case 42 -> random.nextBoolean()
+                    ? new Command.RecordRefusal(new Requests.Refused(text(), text()))
+                    : new Command.RecordBackup(nodeName());
             case 39, 40, 41, 47, 48, 49, 50, 51, 52 -> suspensionCommand();
             case 38 -> new Command.ReportRequirements(nodeName(), natural(), groupName(), text(), natural(),
                     named(this::requirementFailure, _ -> number()));

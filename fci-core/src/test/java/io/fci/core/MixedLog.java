@@ -113,12 +113,16 @@ public final class MixedLog {
         return new PlausibleCopies(random, state).next().orElseGet(this::next);
     }
 
+    private Command mereRecord(Node node) {
+        return state.revision() % 2 == 0
+                ? new Command.RecordRefusal(new Requests.Refused("NOT_FOUND", "there is no such group"))
+                : new Command.RecordBackup(node.name());
+    }
+
     private Command next() {
         var node = pick(state.nodes().values());
         return switch (random.nextInt(20)) {
-            case 0 -> random.nextInt(6) == 0
-                    ? new Command.RecordRefusal(new Requests.Refused("NOT_FOUND", "there is no such group"))
-                    : access();
+            case 0 -> random.nextInt(6) == 0 ? mereRecord(node) : access();
             case 1 -> state.groups().isEmpty() || random.nextInt(4) > 0 ? notification() : rename();
             case 2, 3 -> membership(node);
             case 4, 5 -> leaderStep().orElseGet(this::plausible);

@@ -75,7 +75,7 @@ class OwnershipPropertyTest implements GeneratedHistories {
                     case Evidence.Attests(var acceptors, _, _) -> isMajority(state, node, acceptors);
                 };
             case Command.OfCopies c -> false;
-            case Command.Barrier c -> false;
+            case Command.Barrier _,Command.RecordBackup _ -> false;
             case Command.TimePassed c -> false;
             case Command.DrainNode c -> false;
             case Command.ActOnResource c -> false;
@@ -193,7 +193,7 @@ class OwnershipPropertyTest implements GeneratedHistories {
                         case Command.TakeOffline c -> c.group().equals(name);
                         case Command.DeleteGroup c -> c.group().equals(name);
                         case Command.Barrier c -> false;
-                        case Command.RecordRefusal c -> false;
+                        case Command.RecordRefusal _,Command.RecordBackup _ -> false;
                         case Command.OfCopies c -> false;
                         case Command.TimePassed c -> false;
                         case Command.DrainNode c -> false;

@@ -31,7 +31,7 @@ final class WallTimes {
 
     private static Event erased(Event e) {
         return new Event(e.revision(), e.index(), 0, e.severity(), e.reason(), e.subject(), e.node(), e.message(),
-                e.operation(), e.facts());
+                e.operation(), e.facts()).withAuthor(e.author());
     }
 
     private static Node erased(Node n) {

@@ -158,7 +158,7 @@ public final class ApiServices implements AutoCloseable {
                 new NotificationCalls(answers, consensus, mutations,
                         new Notification.Origin(clusterId, config.clusterName(), config.node())),
                 new ReportFileCalls(answers, consensus, config, peers.directory(), peers.channels()),
-                new WatchCalls(consensus, feed), output, new BackupCalls(consensus, config, version))
+                new WatchCalls(consensus, feed), output, new BackupCalls(consensus, mutations, config, version))
                 .forEach(service -> services.add(withRoles(service.bindService())));
         health = new Health(consensus,
                 services.stream().map(service -> service.getServiceDescriptor().getName()).toList());

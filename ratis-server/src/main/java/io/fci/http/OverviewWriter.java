@@ -121,7 +121,8 @@ final class OverviewWriter {
         json.field("name", event.getName()).field("time", text(event.getTime()))
                 .field("severity", event.getSeverity().name()).field("reason", event.getReason())
                 .field("subject", event.getSubject()).field("message", event.getMessage())
-                .field("cause", event.getCause()).field("node", event.getNode()).field("incident", event.getIncident());
+                .field("cause", event.getCause()).field("node", event.getNode()).field("incident", event.getIncident())
+                .field("author", event.getAuthor());
     }
 
     private void writeNode(Node node) {

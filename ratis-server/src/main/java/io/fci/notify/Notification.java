@@ -29,6 +29,9 @@ public record Notification(Origin origin, String id, long wallMillis, Event.Seve
             var facts = new LinkedHashMap<>(event.facts());
             facts.replaceAll((_, value) -> CredentialText.redact(value));
             event.incident().ifPresent(id -> facts.put("incident", "incidents/" + id));
+            if (!event.author().isEmpty()) {
+                facts.put("author", event.author());
+            }
             return new Notification(this,
                     String.format(Locale.ROOT, "%s/%016d-%03d", clusterId, event.revision(), event.index()),
                     event.wallMillis(), event.severity(), event.reason(), event.subject(),

@@ -54,7 +54,7 @@ class OverviewWriterTest {
     private static final List<String> HEALTH_FIELDS = List.of("verdict", "severity", "problems.code",
             "problems.severity", "problems.subject", "problems.startTime", "problems.message", "problems.remedy");
     private static final List<String> EVENT_FIELDS = List.of("name", "time", "severity", "reason", "subject",
-            "message", "cause");
+            "message", "cause", "author");
 
     /// Most messages recur in many states, and each conversion is slow.
     private final Map<Message, Value> asJson = new HashMap<>();

@@ -23,9 +23,10 @@ import picocli.CommandLine.Parameters;
 @Command(name = "history", mixinStandardHelpOptions = true, description = {
         "List events, oldest first.",
         "A crash, a drain or a crash loop is one entry. The history of a group or node shows each step.",
-        "Marks: ! error, ? warning, -> consequence, == finished operation."}, footer = {
+        "Marks: ! error, ? warning, -> consequence, == finished operation, [NAME] author."}, footer = {
                 "  fci history orders --since 2h",
-                "  fci history nodes/n1 --severity warning"})
+                "  fci history nodes/n1 --severity warning",
+                "  fci history --author alice"})
 public final class HistoryCommand extends FormattedCommand {
     @Parameters(arity = "0..1", paramLabel = "GROUP", defaultValue = "", description = "Show only this group, or a node given as nodes/NODE. Default: all events.")
     private String subject;
@@ -35,6 +36,10 @@ public final class HistoryCommand extends FormattedCommand {
 
     @Option(names = "--severity", paramLabel = "LEVEL", defaultValue = "info", description = "Minimum severity: info, warning, error or critical. Default: ${DEFAULT-VALUE}.")
     private Level severity;
+
+    @Option(names = "--author", paramLabel = "NAME", defaultValue = "", description = "Show only what this user"
+            + " caused, or with system:fci what FCI did by itself.")
+    private String author;
 
     @Option(names = "--steps", description = "Show every step of each incident, with its duration.")
     private boolean steps;
@@ -69,6 +74,7 @@ public final class HistoryCommand extends FormattedCommand {
             if (local) {
                 r.getReadBuilder().setConsistency(Consistency.CONSISTENCY_LOCAL);
             }
+            r.setAuthor(author);
             from().ifPresent(r::setSince);
             r.setMinSeverity(Event.Severity.valueOf("SEVERITY_" + severity));
         });
@@ -79,25 +85,26 @@ public final class HistoryCommand extends FormattedCommand {
                 .map(at -> Timestamp.newBuilder().setSeconds(at.getEpochSecond()).setNanos(at.getNano()).build());
     }
 
-    /// The history of one group or node shows every step.
+    /// The history of one group, node or author shows every step.
     private List<String> text(ListEventsResponse history) {
         var lines = HistoryLines.of(history.getEventsList().reversed(),
-                severity == Level.INFO && !local ? operations() : List.of(),
-                steps || !subject.isEmpty() ? List.of() : history.getIncidentsList());
+                severity == Level.INFO && !local && author.isEmpty() ? operations() : List.of(),
+                steps || !subject.isEmpty() || !author.isEmpty() ? List.of() : history.getIncidentsList());
         return lines.isEmpty() ? List.of(nothing()) : lines;
     }
 
     /// An empty span of time says nothing about what is remembered.
     private String nothing() {
+        var events = "no events" + (author.isEmpty() ? "" : " by " + author);
         if (since == null && severity == Level.INFO) {
-            return "no events are recorded" + (subject.isEmpty() ? "" : " for " + subject);
+            return events + " are recorded" + (subject.isEmpty() ? "" : " for " + subject);
         }
         var filter = severity == Level.INFO
                 ? ""
                 : " of severity " + severity.name().toLowerCase(Locale.ROOT)
                         + (severity == Level.CRITICAL ? "" : " or higher");
         // The loss of a group's owner and a conflict on its address are events of the node.
-        return "no events" + filter + " are recorded" + (subject.isEmpty() ? "" : " for " + subject)
+        return events + filter + " are recorded" + (subject.isEmpty() ? "" : " for " + subject)
                 + (since == null ? "" : " in the last " + DurationText.ago(since))
                 + (target().startsWith("groups/") ? "; omit the name to include node failures and warnings" : "");
     }

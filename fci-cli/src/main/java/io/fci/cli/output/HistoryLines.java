@@ -22,6 +22,7 @@ public final class HistoryLines {
     private static final List<String> MARKS = List.of("  ", "? ", "! ");
     private static final String DETAIL_INDENT = " ".repeat("MM-dd HH:mm:ss.SSS".length() + 5);
     private static final int MAX_DETAILS = 4;
+    private static final String SYSTEM = "system:fci";
 
     private HistoryLines() {}
 
@@ -55,8 +56,12 @@ public final class HistoryLines {
     private static Loops.Line line(Event event) {
         int weight = weight(event.getSeverity());
         return new Loops.Line(instant(event.getTime()), about(event.getSubject()), weight,
-                MARKS.get(weight) + (event.getCause().isEmpty() ? "" : "-> ") + event.getMessage(),
-                Loops.kindOf(event));
+                MARKS.get(weight) + (event.getCause().isEmpty() ? "" : "-> ") + event.getMessage() + author(event),
+                Loops.kindOf(event) + author(event));
+    }
+
+    private static String author(Event event) {
+        return event.getAuthor().isEmpty() || event.getAuthor().equals(SYSTEM) ? "" : " [" + event.getAuthor() + "]";
     }
 
     /// At the time of its latest step, so that a loop that began hours ago is still among the last lines.
@@ -67,7 +72,8 @@ public final class HistoryLines {
         var text = new StringBuilder(MARKS.get(weight)).append("incident ").append(ShortNames.of(incident.getName()))
                 .append(" (").append(Words.of(incident.getState()))
                 .append(update.isAfter(start.plusSeconds(5)) ? ", began " + TIME.format(start) : "").append("): ")
-                .append(incident.getMessage());
+                .append(incident.getMessage())
+                .append(began(steps.getFirst(), incident) ? author(steps.getFirst()) : "");
         details(incident, steps).forEach(detail -> text.append('\n').append(DETAIL_INDENT).append(detail));
         return new Loops.Line(update, incident.getName(), weight, text.toString(), incident.getName());
     }
@@ -76,8 +82,7 @@ public final class HistoryLines {
     private static List<String> details(IncidentSummary incident, List<Event> steps) {
         var kinds = new HashSet<String>();
         var first = steps.getFirst();
-        if (first.getCause().isEmpty()
-                && ShortNames.of(incident.getName()).equals(Long.toString(first.getRevision()))) {
+        if (began(first, incident)) {
             kinds.add(Loops.kindOf(first));
         }
         var problems = steps.reversed().stream()
@@ -90,6 +95,11 @@ public final class HistoryLines {
             lines.add("and " + (problems.size() - worst.size()) + " more; see --steps");
         }
         return lines;
+    }
+
+    private static boolean began(Event event, IncidentSummary incident) {
+        return event.getCause().isEmpty()
+                && ShortNames.of(incident.getName()).equals(Long.toString(event.getRevision()));
     }
 
     private static int weight(Event.Severity severity) {

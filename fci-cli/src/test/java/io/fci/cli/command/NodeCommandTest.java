@@ -211,8 +211,9 @@ class NodeCommandTest extends CommandFixture {
 
     @Test
     void theHistoryIsToldOldestFirstWithTheCauseBeforeWhatFollowed() {
-        assertThat(fci("history", "orders", "--since", "9h", "--severity", "error")).isZero();
+        assertThat(fci("history", "orders", "--since", "9h", "--severity", "error", "--author", "bob")).isZero();
         var request = asked(ListEventsRequest.class).getFirst();
+        assertThat(request.getAuthor()).isEqualTo("bob");
         assertThat(request.getSubjectsList()).containsExactly("groups/orders");
         assertThat(request.getMinSeverity()).isEqualTo(Event.Severity.SEVERITY_ERROR);
         assertThat(request.hasSince()).isTrue();

@@ -6,6 +6,7 @@ import com.google.protobuf.Timestamp;
 import io.fci.v1.Event;
 import io.fci.v1.IncidentSummary;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class HistoryLinesTest {
@@ -36,6 +37,17 @@ class HistoryLinesTest {
         assertThat(lines.getFirst()).endsWith("web is created");
         assertThat(lines.getLast()).contains("! incident 7 (failed): the summary").endsWith("db failed on n2")
                 .doesNotContain("n1 is lost", "db starts");
+    }
+
+    @Test
+    void aLineNamesItsAuthorUnlessThatIsTheClusterAndOtherAuthorsAreNoRepetition() {
+        var events = Stream.of("alice", "bob", "system:fci").map(
+                author -> event(1, "updated", Event.Severity.SEVERITY_INFO, "").toBuilder().setAuthor(author).build());
+
+        assertThat(HistoryLines.of(events.toList(), List.of(), List.of())).map(line -> line.replaceFirst(".*  ", ""))
+                .containsExactly("updated [alice]", "updated [bob]", "updated");
+        assertThat(HistoryLines.of(List.of(EVENTS.getFirst().toBuilder().setAuthor("alice").build()), List.of(),
+                List.of(SUMMARY))).singleElement().asString().endsWith("the summary [alice]");
     }
 
     @Test

@@ -70,6 +70,14 @@ public sealed interface Command {
         }
     }
 
+    /// The node is about to send a backup to the proposal's principal.
+    record RecordBackup(NodeName node) implements Command {
+        @Override
+        public Optional<Feature> needs() {
+            return Optional.of(Feature.AUTHORS);
+        }
+    }
+
     /// What was to happen by now happens: proposed by the leader when [io.fci.core.placement.Deadlines] says that something is
     /// due. Nothing else makes the cluster act by time alone; too early, it does nothing.
     ///

@@ -33,12 +33,12 @@ final class Operations {
     static Group begin(Turn turn, Group group, Kind kind, Cause cause, Message message, OptionalLong outageFrom) {
         long id = turn.nextOperation();
         var outage = awaySince(turn, group, outageFrom);
-        var incident = IncidentRules.ofGroupOperation(turn, group, cause);
+        var trigger = new Trigger(AuthorRules.initiator(turn, group, cause), cause, turn.stored(message),
+                IncidentRules.ofGroupOperation(turn, group, cause));
         running(turn, group).ifPresent(
                 old -> turn.put(old.ended(new Progress.Superseded(id), turn.wall(), OptionalLong.empty())));
         var from = group.ownerName();
-        turn.put(new Operation(id, kind, new About.OfGroup(group.name()),
-                new Trigger(turn.principal(), cause, turn.stored(message), incident), new Route(from, Optional.empty()),
+        turn.put(new Operation(id, kind, new About.OfGroup(group.name()), trigger, new Route(from, Optional.empty()),
                 Course.begun(turn.moment(), outage)));
         boolean chosen = kind == Kind.MOVE && cause == Cause.REQUESTED && Feature.FAILBACK_LASTS.isIn(turn.state());
         return chosen ? group.withOperation(id).withSettled(turn.revision()) : group.withOperation(id);

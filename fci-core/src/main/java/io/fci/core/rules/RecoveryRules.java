@@ -73,6 +73,7 @@ public final class RecoveryRules {
         ChildRules.recovered(turn, before);
         // Only now do the explanations see that no other group has an owner.
         WaitingGroups.place(turn);
+        turn.events().replaceAll(event -> event.withAuthor("fci recover"));
         return turn.state().with(turn.events());
     }
 

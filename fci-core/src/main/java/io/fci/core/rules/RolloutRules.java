@@ -24,9 +24,10 @@ public final class RolloutRules {
 
     static void begin(Turn turn, Group parent, Operation.Cause cause, Message why) {
         long id = turn.nextOperation();
+        var initiator = AuthorRules.initiator(turn, parent, cause);
         Operations.end(turn, parent.replication().rollout(), new Operation.Progress.Superseded(id));
         turn.put(new Operation(id, Operation.Kind.RESTART, new Operation.About.OfGroup(parent.name()),
-                new Operation.Trigger(turn.principal(), cause, turn.stored(why)),
+                new Operation.Trigger(initiator, cause, turn.stored(why)),
                 Operation.Route.NONE, Operation.Course.begun(turn.moment(), OptionalLong.empty())));
         turn.put(parent.withReplication(parent.replication().withRollout(OptionalLong.of(id))));
     }

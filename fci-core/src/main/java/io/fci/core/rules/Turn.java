@@ -100,6 +100,11 @@ public final class Turn {
         set(revised().clusterId(Optional.of(clusterId)));
     }
 
+    /// For a command whose only effect is an event, which needs a revision of its own.
+    void advance() {
+        set(revised());
+    }
+
     void raise(int level) {
         set(revised().featureLevel(level));
     }

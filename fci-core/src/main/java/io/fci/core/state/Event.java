@@ -12,9 +12,13 @@ import java.util.SortedMap;
 /// @param subject what it is about: "groups/orders", "nodes/n1", "groups/orders/resources/ip"
 /// @param node where it was seen
 /// @param incident the revision at which its incident began
+/// @param author who caused it, or [#SYSTEM]; empty before [Feature#AUTHORS]
 public record Event(long revision, int index, long wallMillis, Severity severity, String reason, String subject,
         Optional<NodeName> node, Message message, OptionalLong operation, SortedMap<String, String> facts,
-        OptionalLong incident) {
+        OptionalLong incident, String author) {
+    /// The author of what FCI does by itself. No user or node can have this name.
+    public static final String SYSTEM = "system:fci";
+
     /// The fact of a `NODE_UP` that says for how long the node was off without being declared lost.
     public static final String UNNOTICED_MILLIS = "unnoticed_ms";
 
@@ -22,16 +26,21 @@ public record Event(long revision, int index, long wallMillis, Severity severity
         facts = Sorted.copyOf(facts);
     }
 
-    /// Outside any incident.
+    /// Outside any incident, and without an author.
     public Event(long revision, int index, long wallMillis, Severity severity, String reason, String subject,
             Optional<NodeName> node, Message message, OptionalLong operation, SortedMap<String, String> facts) {
         this(revision, index, wallMillis, severity, reason, subject, node, message, operation, facts,
-                OptionalLong.empty());
+                OptionalLong.empty(), "");
     }
 
     public Event inIncident(long id) {
         return new Event(revision, index, wallMillis, severity, reason, subject, node, message, operation, facts,
-                OptionalLong.of(id));
+                OptionalLong.of(id), author);
+    }
+
+    public Event withAuthor(String name) {
+        return new Event(revision, index, wallMillis, severity, reason, subject, node, message, operation, facts,
+                incident, name);
     }
 
     public boolean is(EventCode code) {

@@ -268,6 +268,8 @@ public enum EventCode {
     /// The recovered cluster [starts no group](backup.md#when-groups-start) for `metadata.duration_ms`. Severity:
     /// warning.
     STARTS_HELD,
+    /// A node began to send a [backup](backup.md), which contains all secrets. Severity: info.
+    BACKUP_TAKEN,
     /// A cluster setting changed. The metadata has `setting`, `previous_ms`, `value_ms` and `by`. Severity: info.
     SETTING_CHANGED,
     /// A new [feature level](upgrade.md#feature-levels) applies. Older releases cannot rejoin. Severity: info.

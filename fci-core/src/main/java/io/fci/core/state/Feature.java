@@ -232,7 +232,9 @@ public enum Feature {
     /// The warning about a command that the leader rejected because the rules threw has a kind of its own.
     RULE_FAILURE_WARNINGS(6),
     /// The rolling update of a group on every node stays on its first node for longer.
-    WATCHED_ROLLOUTS(6);
+    WATCHED_ROLLOUTS(6),
+    /// Events name their author, operations that continue a request name its initiator, and a backup is an event.
+    AUTHORS(6);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

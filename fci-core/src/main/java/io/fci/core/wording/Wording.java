@@ -323,6 +323,7 @@ public final class Wording {
             case USER_REVOKED -> "user {0} is revoked{1}";
             case ROLES_ON -> "roles are on: only nodes and listed users have access{0}";
             case ROLES_OFF -> "roles are off: unlisted certificates of the CA have full access{0}";
+            case BACKUP_TAKEN -> "a backup was taken from {0}";
             case LEVEL_RAISED -> "the rules of feature level {0} now apply: all nodes support them";
             case QUOTA_NEARLY_FULL -> "groups use {0}% of the state quota ({1} of {2} bytes, {3} of {4} values);"
                     + " growth beyond it is refused, so delete or shrink groups";

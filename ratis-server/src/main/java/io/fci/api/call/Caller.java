@@ -16,6 +16,11 @@ public record Caller(String principal, Role role, Kind kind, String fingerprint)
 
     private static final Context.Key<Caller> CURRENT = Context.key("fci-caller");
 
+    /// A certificate can have an empty subject, and an empty principal would stand for the cluster itself.
+    public Caller {
+        principal = principal.isEmpty() ? "unnamed" : principal;
+    }
+
     public enum Kind {
         ANONYMOUS, NODE, USER,
         /// A certificate of the CA that is no user, while roles are off.

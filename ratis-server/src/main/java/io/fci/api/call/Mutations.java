@@ -18,6 +18,7 @@ import io.fci.core.state.GroupName;
 import io.fci.core.state.LocalState;
 import io.fci.core.state.Names;
 import io.fci.core.state.Requests;
+import io.fci.core.state.Sorted;
 import io.fci.core.state.State;
 import io.fci.v1.Operation;
 import io.grpc.Status;
@@ -97,6 +98,14 @@ public final class Mutations {
             return new Done(outcome.revision(), consensus.journal().state(), outcome, Optional.of(command),
                     Optional.empty());
         }
+    }
+
+    /// Commits a command that no request ID covers, so that each attempt counts. Throws the refusal.
+    ///
+    /// @return a state that has it
+    public State commit(Command command) {
+        return new Attempt(Optional.empty(), false, List.of(), Sorted.emptySet()).submit(command, Optional.empty())
+                .state();
     }
 
     /// Runs a request that is one command.

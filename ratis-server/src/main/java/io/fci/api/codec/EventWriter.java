@@ -15,6 +15,7 @@ public final class EventWriter {
                 .setSeverity(severity(event.severity()))
                 .setReason(event.reason())
                 .setSubject(event.subject())
+                .setAuthor(event.author())
                 .setMessage(Wording.of(event))
                 .putAllMetadata(event.facts());
         if (event.index() > 0) {

@@ -2,11 +2,14 @@ package io.fci.api.service;
 
 import com.google.protobuf.ByteString;
 import io.fci.api.call.Consensus;
+import io.fci.api.call.Mutations;
 import io.fci.api.call.Statuses;
 import io.fci.api.call.UnaryCalls;
 import io.fci.api.codec.Timestamps;
 import io.fci.config.NodeConfig;
 import io.fci.consensus.codec.BackupFormat;
+import io.fci.core.command.Command;
+import io.fci.core.state.Feature;
 import io.fci.core.state.State;
 import io.fci.v1.BackupInfo;
 import io.fci.v1.BackupRequest;
@@ -36,11 +39,13 @@ public final class BackupCalls extends BackupServiceGrpc.BackupServiceImplBase {
     private static final long POLL_MILLIS = 10;
 
     private final Consensus consensus;
+    private final Mutations mutations;
     private final NodeConfig config;
     private final String release;
     private final Semaphore running = new Semaphore(1);
 
-    public BackupCalls(Consensus consensus, NodeConfig config, String release) {
+    public BackupCalls(Consensus consensus, Mutations mutations, NodeConfig config, String release) {
+        this.mutations = mutations;
         this.consensus = consensus;
         this.config = config;
         this.release = release;
@@ -55,7 +60,7 @@ public final class BackupCalls extends BackupServiceGrpc.BackupServiceImplBase {
         }
         try {
             try {
-                send(consensus.barrier(), (ServerCallStreamObserver<BackupResponse>) caller);
+                send(recordBackup(), (ServerCallStreamObserver<BackupResponse>) caller);
             } finally {
                 running.release();
             }
@@ -67,10 +72,18 @@ public final class BackupCalls extends BackupServiceGrpc.BackupServiceImplBase {
         }
     }
 
-    private void send(State state, ServerCallStreamObserver<BackupResponse> caller) {
+    /// Records the backup before any secret leaves the node, so that a caller cannot avoid that by hanging up.
+    ///
+    /// @return the state to send
+    private State recordBackup() {
+        var state = consensus.barrier();
         if (state.clusterId().isEmpty()) {
             throw Statuses.of(ErrorReason.ERROR_REASON_NODE_NOT_READY, "the cluster is not initialised yet");
         }
+        return Feature.AUTHORS.isIn(state) ? mutations.commit(new Command.RecordBackup(config.node())) : state;
+    }
+
+    private void send(State state, ServerCallStreamObserver<BackupResponse> caller) {
         var chunks = new Chunks(caller, consensus.streamHeader(state.revision()).build());
         var task = new FutureTask<Void>(() -> {
             var out = new BufferedOutputStream(chunks, CHUNK_BYTES);

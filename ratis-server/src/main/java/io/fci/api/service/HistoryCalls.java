@@ -45,6 +45,7 @@ public final class HistoryCalls extends HistoryServiceGrpc.HistoryServiceImplBas
                     .filter(e -> about(e.getValue(), subjects))
                     .filter(e -> e.getValue().severity().compareTo(least) >= 0)
                     .filter(e -> e.getValue().wallMillis() >= since)
+                    .filter(e -> request.getAuthor().isEmpty() || request.getAuthor().equals(e.getValue().author()))
                     .toList();
             var page = Pages.of(request.getPage(), matching, e -> Long.toString(e.getKey()),
                     e -> EventWriter.write(e.getValue()), Pages.historyBytes(request.getPage()));

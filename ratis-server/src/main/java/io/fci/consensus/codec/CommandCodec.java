@@ -14,6 +14,8 @@ final class CommandCodec {
         switch (command) {
             case Command.Barrier() -> out.setBarrier(EntryProto.Barrier.getDefaultInstance());
             case Command.RecordRefusal(var refusal) -> out.setRecordRefusal(ReceiptCodec.encode(refusal));
+            case Command.RecordBackup(var node) ->
+                out.setRecordBackup(EntryProto.RecordBackup.newBuilder().setNode(node.value()));
             case Command.TimePassed(var windows) -> out.setTimePassed(EntryProto.TimePassed.newBuilder()
                     .addAllWindows(windows.stream().map(GroupName::value).toList()));
             case Command.RaiseLevel(var level) -> out.setRaiseLevel(EntryProto.RaiseLevel.newBuilder().setLevel(level));
@@ -70,6 +72,9 @@ final class CommandCodec {
             case BARRIER -> at.field("barrier", in.getBarrier(), (_, _) -> new Command.Barrier());
             case RECORD_REFUSAL ->
                 new Command.RecordRefusal(at.field("record_refusal", in.getRecordRefusal(), ReceiptCodec::refusal));
+            case RECORD_BACKUP -> at.field("record_backup", in.getRecordBackup(),
+                    (backup, place) -> new Command.RecordBackup(
+                            SpecCodec.NODE.apply(backup.getNode(), place.in("node"))));
             case TIME_PASSED -> at.field("time_passed", in.getTimePassed(), (time, place) -> new Command.TimePassed(
                     new TreeSet<>(place.list("windows", time.getWindowsList(), SpecCodec.GROUP))));
             case RAISE_LEVEL -> at.field("raise_level", in.getRaiseLevel(),

@@ -20,6 +20,7 @@ final class EventCodec {
                 .setSeverity(StateProto.Event.Severity.valueOf(event.severity().name()))
                 .setReason(event.reason())
                 .setSubject(event.subject())
+                .setAuthor(event.author())
                 .addAllFacts(SpecCodec.encode(event.facts()));
         MessageCodec.encode(event.message(), out::setMessage, out::setCodedMessage);
         event.node().map(NodeName::value).ifPresent(out::setNode);
@@ -36,6 +37,6 @@ final class EventCodec {
                         in.hasCodedMessage(), in.getCodedMessage(), at.in("coded_message")),
                 at.natural("operation", in.hasOperation(), in.getOperation()),
                 SpecCodec.labels("facts", in.getFactsList(), at),
-                at.natural("incident", in.hasIncident(), in.getIncident()));
+                at.natural("incident", in.hasIncident(), in.getIncident()), in.getAuthor());
     }
 }

@@ -9,6 +9,8 @@ import io.fci.api.TestNode;
 import io.fci.core.command.Command;
 import io.fci.core.command.Evidence;
 import io.fci.core.state.NodeName;
+import io.fci.v1.BackupRequest;
+import io.fci.v1.BackupServiceGrpc;
 import io.fci.v1.Event;
 import io.fci.v1.HistoryServiceGrpc;
 import io.fci.v1.ListEventsRequest;
@@ -60,6 +62,22 @@ class HistoryCallsTest {
                 .extracting(Event::getReason).containsOnly("NODE_LOST");
         assertThat(events(ListEventsRequest.newBuilder().setSince(Timestamp.newBuilder().setSeconds(Long.MAX_VALUE))))
                 .isEmpty();
+    }
+
+    @Test
+    void aBackupIsAnEventAndTheAuthorFiltersEveryPage() {
+        BackupServiceGrpc.newBlockingStub(node.channel).backup(BackupRequest.getDefaultInstance())
+                .forEachRemaining(_ -> {});
+        var request = ListEventsRequest.newBuilder().setAuthor("anonymous")
+                .setPage(PageRequest.newBuilder().setPageSize(1));
+
+        var first = history.listEvents(request.build());
+        request.getPageBuilder().setPageToken(first.getNextPageToken()).setPageSize(100);
+
+        assertThat(first.getEventsList()).extracting(Event::getReason).containsExactly("BACKUP_TAKEN");
+        assertThat(events(request)).extracting(Event::getReason).contains("GROUP_CREATED").doesNotContain("NODE_LOST");
+        assertThat(events(ListEventsRequest.newBuilder().setAuthor("system:fci").addSubjects("nodes/n1")))
+                .extracting(Event::getReason).contains("NODE_LOST").doesNotContain("BACKUP_TAKEN");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.fci.consensus.ratis.storage.SnapshotFile;
 import io.fci.consensus.ratis.support.Causes;
 import io.fci.consensus.ratis.workaround.OfflineLog;
 import io.fci.core.command.Command;
+import io.fci.core.command.CommandSubject;
 import io.fci.core.command.Proposal;
 import io.fci.core.state.State;
 import java.io.IOException;

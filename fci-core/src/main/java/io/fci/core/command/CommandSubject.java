@@ -1,20 +1,26 @@
-package io.fci.consensus.ratis.recovery;
+package io.fci.core.command;
 
-import io.fci.core.command.Command;
 import io.fci.core.command.Command.ChangeAccess;
 import io.fci.core.command.Command.Maintain;
+import io.fci.core.state.ClusterSetting;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Names what a discarded command was about, so that an operator can repeat it. It shows only names, because any other
-/// argument may be a secret.
-final class CommandSubject {
+/// Names what a command is about. It shows only names, because any other argument may be a secret.
+public final class CommandSubject {
     private CommandSubject() {}
 
     /// The kind of the command, followed by its group, resource, node, user or notification target if it has one.
-    static String describe(Command command) {
-        return Stream.concat(Stream.of(command.getClass().getSimpleName()), subject(command).map(Object::toString))
-                .collect(Collectors.joining(" "));
+    public static String describe(Command command) {
+        return (kind(command) + " " + names(command)).strip();
+    }
+
+    public static String kind(Command command) {
+        return command.getClass().getSimpleName();
+    }
+
+    public static String names(Command command) {
+        return subject(command).map(Object::toString).collect(Collectors.joining(" "));
     }
 
     private static Stream<?> subject(Command command) {
@@ -71,8 +77,10 @@ final class CommandSubject {
             case Command.ReportNetworks c -> Stream.of(c.node());
             case Command.ReportProbes c -> Stream.of(c.node());
             case Command.OfInterruptions c -> Stream.of(c.node());
+            case Command.RecordBackup c -> Stream.of(c.node());
+            case Command.ChangeSettings c -> c.values().keySet().stream().map(ClusterSetting::key);
             case Command.ClusterInit _,Command.Barrier _,Command.RecordRefusal _,Command.TimePassed _ -> Stream.empty();
-            case Command.RaiseLevel _,Command.ChangeSettings _,Command.OfMembership _ -> Stream.empty();
+            case Command.RaiseLevel _,Command.OfMembership _ -> Stream.empty();
         };
     }
 }

@@ -1,8 +1,9 @@
-package io.fci.consensus.ratis.recovery;
+package io.fci.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.core.command.Command;
+import io.fci.core.command.CommandSubject;
 import io.fci.core.state.GroupName;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceName;
