@@ -387,6 +387,20 @@ tests:
               summary: User soon expires within 30 days.
               runbook: docs/troubleshooting.md#fciuserexpiring
 
+  - name: audit log
+    interval: 1m
+    input_series:
+      - {series: 'fci_audit_delay_seconds{job="fci", instance="a"}', values: 0.4x5}
+      - {series: 'fci_audit_delay_seconds{job="fci", instance="b"}', values: 0+60x5}
+    alert_rule_test:
+      - alertname: FciAuditLogStalled
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: fci, severity: warning, instance: b}
+            exp_annotations:
+              summary: b cannot write its audit log.
+              runbook: docs/troubleshooting.md#fciauditlogstalled
+
   - name: fencing
     interval: 1m
     input_series:

@@ -210,6 +210,13 @@ groups:
           summary: "User {{ $labels.user }} expires within 30 days."
           runbook: docs/troubleshooting.md#fciuserexpiring
 
+      - alert: FciAuditLogStalled
+        expr: fci_audit_delay_seconds > 60
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its audit log."
+          runbook: docs/troubleshooting.md#fciauditlogstalled
+
       - alert: FciFencingDeviceFailed
         expr: max by (job, cluster, node, device) (fci_fencing_device_ok and on (job, instance) fci_state_stale == 0) == 0
         for: 10m

@@ -106,6 +106,8 @@ class ArchitectureTest {
                     "core.. config time consensus consensus.codec transport transport.tls resource.logs resource.ocf resource.exec"
                             + " notify guard.protocol v1.. proto.. journal.v1..",
                     "every change goes through the log"),
+            new Arrow("audit..", "core.. config time consensus transport api.call proto..",
+                    "the audit log observes the log and the API, and neither waits for it"),
             new Arrow("http..", "core.state core.status config time consensus transport transport.tls api.. v1",
                     "HTTP is another transport for the API, and has no access to the cluster of its own"),
             new Arrow("validate..",
@@ -114,7 +116,7 @@ class ArchitectureTest {
                             + " proto..",
                     "validation observes the other subsystems, and none of them depends on it"),
             new Arrow("metrics..",
-                    "core.. config time consensus transport.tls api.call http validate guard.protocol",
+                    "core.. config time consensus transport.tls api.call audit http validate guard.protocol",
                     "metrics observe the other subsystems, and none of them depends on the metrics"),
             new Arrow("setup..",
                     "core.. config time consensus consensus.ratis.settings consensus.ratis.storage"
@@ -192,7 +194,7 @@ class ArchitectureTest {
     @TestFactory
     Stream<DynamicTest> librariesHaveOneHome() {
         var peerServices = " network.connections network.arp network.members resource.logs resource.ocf node.preflight validate"
-                + " setup setup.daemon node.copy";
+                + " setup setup.daemon node.copy audit";
         return Stream.of(
                 only("org.apache.ratis..", "consensus.ratis..", "all other code uses the interface to the log"),
                 only("io.grpc..",

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,9 +59,55 @@ class AccessIT {
         assertThat(asRoot("user", "list").orFail().out()).contains("Roles are on")
                 .containsPattern("olga +OPERATOR +revoked .* client ").containsPattern("app +RESOLVER +active .* n1 ");
 
+        anExpiryIsAnnounced();
+        authorsAndTheAuditLogSurviveTheLossOfANode();
         if (Boolean.getBoolean("fci.full")) {
             onlyRootSeesANodeThatStartsWithoutQuorum(etc);
         }
+    }
+
+    private void anExpiryIsAnnounced() {
+        asRoot("user", "add", "guest", "--role", "admin", "--expires", "1h", "--out", lab.file("guest").toString())
+                .orFail();
+        var status = eventually("the check passes", LIMIT, () -> as("guest", "status", "--check"),
+                seen -> seen.code() == 0);
+        assertThat(status.out()).startsWith("OK").contains("user guest expires at");
+    }
+
+    private void authorsAndTheAuditLogSurviveTheLossOfANode() {
+        var n3 = lab.plan.address("n3") + ":7400";
+        as("guest", "get", "group", "web", "-o", "json", "-e", n3).orFail();
+        as("guest", "backup", lab.file("guest/backup").toString(), "-e", n3).orFail();
+        as("guest", "delete", "web", "--force", "-e", n3).orFail();
+        denied(as("olga", "status", "-e", n3), "was revoked");
+        for (var host : List.of("n1", "n2")) {
+            awaitAudited(host, "changes.log", "\"CHANGE\",\"author\":\"guest\",\"action\":\"DeleteGroup\"");
+            awaitAudited(host, "access.log", "\"SECRET_READ\",\"author\":\"guest\".*\"node\":\"n3\"");
+            awaitAudited(host, "access.log", "\"BACKUP\",\"author\":\"guest\".*\"node\":\"n3\"");
+            awaitAudited(host, "refusals.log", "\"REFUSAL\",\"author\":\"olga\".*\"node\":\"n3\"");
+        }
+
+        lab.kill("n3");
+        var history = eventually("the others answer", LIMIT, () -> as("guest", "history", "--author", "guest"),
+                seen -> seen.code() == 0);
+        assertThat(history.out()).contains("a backup was taken from n3 [guest]").containsPattern("deleted \\[guest]")
+                .doesNotContain("[olga]");
+
+        // The node replays its Raft log, and catches up with a change that it has missed.
+        eventually("the others decide", LIMIT, () -> asRoot("user", "revoke", "guest"), seen -> seen.code() == 0);
+        lab.tryToStart("n3");
+        awaitAudited("n3", "changes.log", "\"revoke guest\"");
+        assertThat(audited("n3", "changes.log")).containsOnlyOnce("DeleteGroup").doesNotContain("hunter2");
+    }
+
+    private static void awaitAudited(String node, String file, String regex) {
+        eventually(file + " of " + node + " has " + regex, LIMIT, () -> audited(node, file),
+                Pattern.compile(regex).asPredicate());
+    }
+
+    private static String audited(String node, String file) {
+        var path = Lab.data(node).resolve("audit").resolve(file);
+        return Files.exists(path) ? TextFiles.read(path) : "";
     }
 
     private void addIsSafeToRepeat() throws IOException {

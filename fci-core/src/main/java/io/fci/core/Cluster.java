@@ -3,6 +3,7 @@ package io.fci.core;
 import static io.fci.core.command.Refusal.Reason.NOT_INITIALIZED;
 
 import io.fci.core.command.Applied;
+import io.fci.core.command.AppliedRequest;
 import io.fci.core.command.Command;
 import io.fci.core.command.Command.ActOnResource;
 import io.fci.core.command.Command.Barrier;
@@ -106,16 +107,20 @@ public final class Cluster {
         var current = at(state, Math.max(state.clusterTime(), entry.clusterTime()));
         var outcomes = new ArrayList<Outcome>();
         var events = new ArrayList<Event>();
+        var requests = new ArrayList<AppliedRequest>();
         for (var proposal : entry.proposals()) {
             var turn = new Turn(current, current.clusterTime(), entry.wallMillis(), proposal.principal());
             var outcome = decide(turn, proposal);
             outcomes.add(outcome);
             if (outcome instanceof Outcome.Accepted accepted) {
                 events.addAll(turn.events());
+                if (!proposal.principal().isEmpty() && turn.state().revision() > current.revision()) {
+                    requests.add(new AppliedRequest(turn.state().revision(), entry.wallMillis(), proposal));
+                }
                 current = remember(turn.state().with(turn.events()), proposal, accepted);
             }
         }
-        return new Applied(current, outcomes, events);
+        return new Applied(current, outcomes, events, requests);
     }
 
     private static Outcome decide(Turn turn, Proposal proposal) {

@@ -77,7 +77,7 @@ final class SharedLog {
         var before = state;
         var applied = Cluster.apply(before, new Entry(clusterTime(), System.currentTimeMillis(), List.of(proposal)));
         state = applied.state();
-        var change = new Change.Advanced(before, state, applied.events());
+        var change = new Change.Advanced(before, applied);
         subscribers.forEach(subscriber -> subscriber.changed(change));
         notifyAll();
         return applied.outcomes().getFirst();

@@ -171,4 +171,9 @@ public final class MemberDirectory {
                 addresses.stream().map(InetAddress::getHostAddress).toList());
         listeners.forEach(Runnable::run);
     }
+
+    /// Whether the node is a present member, and no witness.
+    public boolean isHost(NodeName node) {
+        return member(node).filter(member -> !member.witness() && !member.former()).isPresent();
+    }
 }

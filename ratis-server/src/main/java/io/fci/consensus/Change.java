@@ -1,5 +1,7 @@
 package io.fci.consensus;
 
+import io.fci.core.command.Applied;
+import io.fci.core.command.AppliedRequest;
 import io.fci.core.state.Event;
 import io.fci.core.state.EventCode;
 import io.fci.core.state.State;
@@ -17,7 +19,11 @@ public sealed interface Change {
     }
 
     /// One entry was applied.
-    record Advanced(State before, State after, List<Event> events) implements Change {}
+    record Advanced(State before, State after, List<Event> events, List<AppliedRequest> requests) implements Change {
+        public Advanced(State before, Applied applied) {
+            this(before, applied.state(), applied.events(), applied.requests());
+        }
+    }
 
     /// The state was replaced as a whole, from a snapshot or at the start of following: what lies between is not known.
     record Restored(State after) implements Change {}

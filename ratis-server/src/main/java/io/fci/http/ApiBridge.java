@@ -3,6 +3,7 @@ package io.fci.http;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.fci.api.access.AccessAudit;
 import io.fci.api.call.Statuses;
 import io.fci.v1.ErrorReason;
 import io.fci.v1.OptionsProto;
@@ -12,6 +13,7 @@ import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.util.List;
 import java.util.Map;
@@ -36,17 +38,20 @@ final class ApiBridge {
     private static final String LOGIN_SERVICE = "fci.v1.DashboardService";
 
     private final Map<String, ServerMethodDefinition<?, ?>> methods;
+    private final AccessAudit audit;
     private final ScheduledExecutorService deadlines;
     private final Semaphore calls;
     private final Semaphore streams;
     /// Printing is most of the cost of a call. One at a time, it takes one processor at most.
     private final Lock printing = new ReentrantLock(true);
 
-    ApiBridge(List<ServerServiceDefinition> services, HttpLimits limits, ScheduledExecutorService deadlines) {
+    ApiBridge(List<ServerServiceDefinition> services, AccessAudit audit, HttpLimits limits,
+            ScheduledExecutorService deadlines) {
         methods = services.stream().filter(service -> service.getServiceDescriptor().getName().startsWith("fci.v1."))
                 .flatMap(service -> service.getMethods().stream())
                 .collect(
                         Collectors.toMap(method -> method.getMethodDescriptor().getFullMethodName(), method -> method));
+        this.audit = audit;
         this.deadlines = deadlines;
         calls = new Semaphore(limits.calls());
         streams = new Semaphore(limits.streams());
@@ -58,8 +63,10 @@ final class ApiBridge {
         if (method == null) {
             exchange.send(JsonReplies.error(404, "there is no such method; the path is /api/fci.v1.SERVICE/METHOD"));
         } else if (!isServed(method.getMethodDescriptor())) {
-            exchange.send(JsonReplies.error(403, method.getMethodDescriptor().getBareMethodName()
-                    + " is not available over HTTP; use fci or gRPC"));
+            var descriptor = method.getMethodDescriptor();
+            var why = descriptor.getBareMethodName() + " is not available over HTTP; use fci or gRPC";
+            audit.refusal(credentials, descriptor.getFullMethodName(), Status.PERMISSION_DENIED.withDescription(why));
+            exchange.send(JsonReplies.error(403, why));
         } else {
             run(method, exchange, credentials);
         }

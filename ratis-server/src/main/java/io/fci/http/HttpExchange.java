@@ -1,5 +1,7 @@
 package io.fci.http;
 
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -83,6 +85,11 @@ final class HttpExchange {
 
     String bodyText() {
         return new String(body, StandardCharsets.UTF_8);
+    }
+
+    /// The credentials, together with the client's address.
+    Attributes withAddress(Attributes credentials) {
+        return credentials.toBuilder().set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress()).build();
     }
 
     Optional<SSLSession> tlsSession() {

@@ -1,5 +1,6 @@
 package io.fci.http;
 
+import io.fci.api.access.AccessAudit;
 import io.fci.api.access.AccessControl;
 import io.fci.api.access.SessionStore;
 import io.fci.api.call.Caller;
@@ -7,6 +8,7 @@ import io.fci.config.NodeConfig;
 import io.fci.core.state.NodeName;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
+import io.grpc.Status;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import java.util.List;
@@ -18,6 +20,7 @@ final class LoginEndpoints {
     private final HttpService.Backend backend;
     private final NodeConfig config;
     private final SessionStore sessions;
+    private final AccessAudit audit;
     private final String cookieName;
 
     /// Who asks, and which node answers.
@@ -39,6 +42,7 @@ final class LoginEndpoints {
         this.backend = backend;
         config = backend.config();
         sessions = backend.api().sessions();
+        audit = backend.api().access().audit();
         // Cookies ignore the port, and tunnels put several clusters on one host.
         cookieName = "__Host-fci-" + config.clusterId().toString().substring(0, 8);
     }
@@ -63,19 +67,36 @@ final class LoginEndpoints {
     HttpReply logIn(HttpExchange exchange) {
         return sessions.redeem(exchange.bodyText().strip()).map(secret -> {
             secretOf(exchange).ifPresent(sessions::end);
-            return withCookie(HttpReply.empty(204), secret, SessionStore.SESSION_LIFETIME.toSeconds());
-        }).orElseGet(
-                () -> JsonReplies.error(401, "this link was used already, has expired or belongs to another node"));
+            return openSession(exchange, secret, HttpReply.empty(204));
+        }).orElseGet(() -> {
+            var why = "this link was used already, has expired or belongs to another node";
+            refuse(exchange, why);
+            return JsonReplies.error(401, why);
+        });
+    }
+
+    /// Records a request without valid credentials.
+    Status refuse(HttpExchange exchange, String why) {
+        var status = Status.UNAUTHENTICATED.withDescription(why);
+        audit.refusal(exchange.withAddress(Attributes.EMPTY), exchange.path(), status);
+        return status;
     }
 
     /// The form with which a page brings its session from another host. The login page then opens the view, because
     /// the browser withholds the cookie until a page of this site asks.
     HttpReply continueSession(HttpExchange exchange) {
-        var reply = HttpReply.empty(303).with("Location", "/login");
-        var secret = exchange.bodyText().replaceFirst("^token=", "");
-        return sessions.attributesOf(secret).isPresent()
-                ? withCookie(reply, secret, SessionStore.SESSION_LIFETIME.toSeconds())
-                : reply;
+        return openSession(exchange, exchange.bodyText().replaceFirst("^token=", ""),
+                HttpReply.empty(303).with("Location", "/login"));
+    }
+
+    private HttpReply openSession(HttpExchange exchange, String secret, HttpReply reply) {
+        var session = sessions.attributesOf(secret);
+        if (session.isEmpty()) {
+            refuse(exchange, "the session is unknown or has ended");
+            return reply;
+        }
+        audit.login(exchange.withAddress(session.get()), exchange.path());
+        return withCookie(reply, secret, SessionStore.SESSION_LIFETIME.toSeconds());
     }
 
     HttpReply logOut(HttpExchange exchange) {

@@ -50,7 +50,7 @@ final class RequestRouter implements AutoCloseable {
         origins = new OriginPolicy(backend.config());
         health = new HealthEndpoints(backend);
         logins = new LoginEndpoints(backend);
-        bridge = new ApiBridge(backend.api().intercepted(), limits, deadlines);
+        bridge = new ApiBridge(backend.api().intercepted(), access.audit(), limits, deadlines);
         overview = new OverviewEndpoint(backend, limits);
         this.routes = routes.stream().collect(Collectors.toMap(HttpRoute::path, route -> route));
         workers = pool("http-worker-", 0, limits.workers(), new SynchronousQueue<>());
@@ -127,9 +127,9 @@ final class RequestRouter implements AutoCloseable {
         } else if (LOGIN_FILES.containsKey(path)) {
             exchange.send(loginFiles.get(LOGIN_FILES.get(path), exchange.header("If-None-Match")));
         } else {
-            var credentials = logins.credentialsOf(exchange).orElseThrow(() -> Status.UNAUTHENTICATED
-                    .withDescription("access denied: send a client certificate, or log in with 'fci dashboard'")
-                    .asRuntimeException());
+            var credentials = exchange.withAddress(logins.credentialsOf(exchange).orElseThrow(() -> logins
+                    .refuse(exchange, "access denied: send a client certificate, or log in with 'fci dashboard'")
+                    .asRuntimeException()));
             submit(workers, exchange, () -> {
                 if (path.startsWith(ApiBridge.PREFIX)) {
                     bridge.call(exchange, credentials);

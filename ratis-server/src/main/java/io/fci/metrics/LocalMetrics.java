@@ -45,6 +45,11 @@ final class LocalMetrics {
                 "Unix time at which this node's certificate or its CA expires, whichever is first; only"
                         + " with TLS.",
                 FirstExpiry.of(tls).millis() / 1e3));
+        var audit = sources.audit().get();
+        out.gauge("fci_audit_delay_seconds", "Time for which audit records have waited for this node's disk.",
+                audit.delay().toMillis() / 1e3);
+        out.counter("fci_audit_dropped_records_total",
+                "Audit records that this node dropped, because of its disk or a rate limit.", audit.dropped());
         writeLease(out, sources.guard());
         writeCalls(out, sources.calls());
     }

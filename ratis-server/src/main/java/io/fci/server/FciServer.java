@@ -5,6 +5,7 @@ import io.fci.api.StartFailed;
 import io.fci.api.call.Caller;
 import io.fci.api.validation.CopyProbe;
 import io.fci.api.validation.StrayProbe;
+import io.fci.audit.AuditLog;
 import io.fci.cluster.fencing.AgentDirectory;
 import io.fci.cluster.fencing.DeviceQuery;
 import io.fci.cluster.fencing.FenceAgents;
@@ -101,6 +102,7 @@ import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import io.fci.time.PausableClock;
 import io.fci.time.SystemClock;
+import io.fci.transport.PeerChannels;
 import io.fci.transport.PeerNetwork;
 import io.fci.transport.guard.GuardLink;
 import io.fci.transport.guard.GuardProbes;
@@ -168,7 +170,7 @@ public final class FciServer implements AutoCloseable {
     /// What nearly every part needs.
     private record Shared(PeerNetwork network, RaftJournal journal, GuardLink guard, FenceAgents agents,
             Printed printed, Stock stock, ClientNetworks networks, UnitStates units, LocalCopies copies,
-            ProbeService probeService) {
+            ProbeService probeService, AuditLog audit) {
         GuardProbes probes() {
             return new GuardProbes(guard,
                     () -> journal.state().groups().values().stream().flatMap(group -> group.spec().units()));
@@ -246,6 +248,9 @@ public final class FciServer implements AutoCloseable {
 
     private Listeners serve(Shared shared, GuardNews news, Vicinity network) throws IOException, StartFailed {
         var api = serveApi(shared, news, network.neighbours(), network.duplicates());
+        var audit = api.services().access().audit();
+        audit.writeTo(shared.audit()::add);
+        shared.credentials().ifPresent(tls -> tls.onRefusedClient(audit::refusedHandshake));
         var metrics = exportMetrics(shared, news, api);
         var http = serveHttp(shared, news, api, metrics);
         var dns = answerNames(shared);
@@ -342,7 +347,10 @@ public final class FciServer implements AutoCloseable {
         credentials.ifPresent(tls -> keep(tls).follow(nodeFile::current));
         keep(nodeFile).start();
         var network = keep(new PeerNetwork(directory, credentials));
+        // Kept first, so that it is closed after the journal's last entry.
+        var audit = keep(new AuditLog(directory, new PeerChannels(network), clock));
         var journal = keep(new RaftJournal(network, Cluster::apply, clock, leading, ending::because));
+        audit.follow(journal);
         var guard = keep(new GuardLink(config.run().resolve("guard.sock"), news, journal::applies, timers,
                 ending::because));
         guard.locateMembers(name -> directory.addressesOf(new NodeName(name)).stream()
@@ -357,7 +365,7 @@ public final class FciServer implements AutoCloseable {
                 new Printed(config.data(), clock), new Stock(guard, units, networks::isolationOf), networks, units,
                 keep(new LocalCopies(config.node(), journal, guard,
                         CopyLink.socketsIn(config.run().resolve("copies"), ending::because), timers, ending::because)),
-                new ProbeService(config.peerId().toString()));
+                new ProbeService(config.peerId().toString()), audit);
     }
 
     private ApiServer serveApi(Shared shared, GuardNews news, Neighbours neighbours, DuplicateClaims duplicates)
@@ -388,7 +396,7 @@ public final class FciServer implements AutoCloseable {
                                 node -> journal.state().node(node).isPresent()),
                         shared.networks().service(),
                         new SightService(clusterId, shared.guard()),
-                        setup.joinService(), setup.nodeService(),
+                        setup.joinService(), setup.nodeService(), shared.audit().service(),
                         new NeedsService(clusterId, shared.stock()), shared.probeService(),
                         new CopiesService(clusterId, shared.copies(), shared.probes()),
                         new OutputService(clusterId, shared.printed()),
@@ -401,7 +409,8 @@ public final class FciServer implements AutoCloseable {
                 ? Optional.empty()
                 : Optional.of(keep(new MetricsExporter(new MetricSources(config, journal, journal.commitLatency(),
                         journal.fsyncLatency(), news.statistics(), api.services().statistics(),
-                        shared.credentials(), api.services().clusterHealth()::local, shared.copies()::lags))));
+                        shared.credentials(), api.services().clusterHealth()::local, shared.copies()::lags,
+                        shared.audit()::backlog))));
     }
 
     private HttpService serveHttp(Shared shared, GuardNews news, ApiServer api, Optional<MetricsExporter> metrics) {

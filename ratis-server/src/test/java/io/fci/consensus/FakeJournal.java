@@ -202,7 +202,7 @@ public final class FakeJournal implements Journal, Elections {
             decided.add(proposal.command());
         }
         state = applied.state();
-        subscribers.forEach(f -> f.changed(new Change.Advanced(before, applied.state(), applied.events())));
+        subscribers.forEach(f -> f.changed(new Change.Advanced(before, applied)));
         return outcome;
     }
 

@@ -34,7 +34,7 @@ public final class ScenarioChanges {
         var state = stage.beginning();
         for (var entry : stage.entries()) {
             var applied = Cluster.apply(state, entry);
-            changes.add(new Change.Advanced(state, applied.state(), applied.events()));
+            changes.add(new Change.Advanced(state, applied));
             state = applied.state();
         }
         return changes;

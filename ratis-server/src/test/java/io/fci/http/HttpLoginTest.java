@@ -12,6 +12,8 @@ import io.fci.http.HttpTestNode.TestBrowser;
 import io.fci.transport.tls.PeerIdentity;
 import io.fci.transport.tls.PemFile;
 import io.fci.transport.tls.TestCertificates;
+import io.fci.v1.BackupRequest;
+import io.fci.v1.BackupServiceGrpc;
 import io.fci.v1.Role;
 import java.io.IOException;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -115,6 +117,35 @@ class HttpLoginTest {
         assertThat(node.browser(Optional.of(unlisted)).get("/echo").statusCode()).isEqualTo(403);
         var foreign = node.browser(Optional.of(stranger));
         assertThatThrownBy(() -> foreign.get("/echo")).isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void loginsRefusalsBackupsAndReadsOfSecretsAreAudited() throws Exception {
+        node.audited.clear();
+        var browser = logIn(olga, Role.ROLE_VIEWER);
+        browser.post(GET, ORDERS);
+        browser.post(OFFLINE, ORDERS);
+        browser.get("/large");
+        browser.post("/api/fci.v1.GroupService/DeleteGroup", ORDERS);
+        node.browser(Optional.empty()).post("/login", SECRET);
+        node.browser(Optional.empty()).get("/echo?token=" + SECRET);
+        node.browser(Optional.of(own)).post(GET, ORDERS);
+        BackupServiceGrpc.newBlockingStub(node.channel(Optional.of(own))).backup(BackupRequest.getDefaultInstance())
+                .forEachRemaining(_ -> {});
+
+        assertThat(node.audited).allMatch(record -> record.getAddress().equals("127.0.0.1"))
+                .noneMatch(record -> record.toString().contains(SECRET))
+                .map(record -> String.join(" ", record.getType().name(), record.getAuthor(), record.getAction(),
+                        record.getObject() + (record.getSession() ? "session" : "")).strip())
+                .containsExactly("LOGIN olga /login session",
+                        "REFUSAL olga fci.v1.GroupService/TakeGroupOffline session", "REFUSAL olga /large session",
+                        "REFUSAL olga fci.v1.GroupService/DeleteGroup session", "REFUSAL anonymous /login",
+                        "REFUSAL anonymous /echo", "SECRET_READ n1 fci.v1.GroupService/GetGroup orders",
+                        "BACKUP n1 fci.v1.BackupService/Backup");
+
+        var foreign = node.browser(Optional.of(stranger));
+        assertThatThrownBy(() -> foreign.get("/echo")).isInstanceOf(IOException.class);
+        assertThat(node.audited).anyMatch(record -> record.getAuthor().equals("stranger"));
     }
 
     @Test

@@ -23,6 +23,7 @@ import io.fci.core.state.NodeName;
 import io.fci.core.state.ResourceName;
 import io.fci.core.state.State;
 import io.fci.guard.protocol.LeaseHealth;
+import io.fci.proto.journal.AuditProto.AuditRecord;
 import io.fci.resource.logs.Outputs;
 import io.fci.resource.logs.Printed;
 import io.fci.time.SystemClock;
@@ -53,6 +54,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 
 /// A real API server and HTTP listener on loopback, over a journal in memory, as a cluster of one node.
@@ -64,6 +66,7 @@ final class HttpTestNode implements AutoCloseable {
     final FakeJournal journal = new FakeJournal(new NodeName("n1"), State.EMPTY.atLevel(Feature.NEWEST));
     final Optional<Credentials> credentials;
     final HttpService service;
+    final List<AuditRecord> audited = new CopyOnWriteArrayList<>();
     /// What the guard answers.
     volatile Optional<Duration> leaseLeft = Optional.of(Duration.ofMinutes(1));
     private final Optional<Tls> tls;
@@ -95,6 +98,9 @@ final class HttpTestNode implements AutoCloseable {
         cleanup.add(outputs::close);
         server = ApiServer.start(config, credentials, journal, AddressProbe.NONE, lease, FencingCheck.NONE,
                 outputs, TestNode.AGENTS, LackProbe.NONE, List.of());
+        var audit = server.services().access().audit();
+        audit.writeTo(audited::add);
+        credentials.ifPresent(each -> each.onRefusedClient(audit::refusedHandshake));
         var own = "127.0.0.1:" + server.port();
         decide(new Command.ClusterInit(TestNode.CLUSTER.toString(),
                 List.of(new Command.ClusterInit.Member(new NodeName("n1"), new Node.Addresses(own, own, own), true))));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fci.api.TestNode;
 import io.fci.api.call.CallStatistics;
+import io.fci.audit.AuditLog;
 import io.fci.consensus.FakeJournal;
 import io.fci.core.ScenarioChanges;
 import io.fci.core.command.Command;
@@ -34,6 +35,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -271,7 +273,7 @@ class MetricsExporterTest {
     private MetricsExporter exporterOf(FakeJournal source) {
         return new MetricsExporter(new MetricSources(TestNode.config("127.0.0.1", 0, Optional.empty()), source, commits,
                 new LatencyHistogram(), guard, new CallStatistics(), Optional.empty(), ObservedHealth::of,
-                _ -> Map.of()));
+                _ -> Map.of(), () -> new AuditLog.Backlog(Duration.ZERO, 0)));
     }
 
     private void createGroups(int total) {

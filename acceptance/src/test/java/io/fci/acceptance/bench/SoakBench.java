@@ -133,7 +133,7 @@ final class SoakBench implements Runnable {
         // A compaction leaves the open segment, which has up to 8 MiB and grows in steps of 1 MiB.
         add(node + ": Raft files, KiB", 10 * KIB_PER_MIB, () -> diskUse(data + "/raft"));
         add(node + ": other files, KiB", KIB_PER_MIB,
-                () -> diskUse("--exclude=raft", data, Testbed.home(node) + "/run"));
+                () -> diskUse("--exclude=raft", "--exclude=audit", data, Testbed.home(node) + "/run"));
     }
 
     private void add(String name, int allowance, LongSupplier source) {

@@ -8,9 +8,11 @@ import java.util.List;
 ///
 /// @param outcomes one per proposal, in order
 /// @param events in order; the same on every replica
-public record Applied(State state, List<Outcome> outcomes, List<Event> events) {
+/// @param requests in order
+public record Applied(State state, List<Outcome> outcomes, List<Event> events, List<AppliedRequest> requests) {
     public Applied {
         outcomes = List.copyOf(outcomes);
         events = List.copyOf(events);
+        requests = List.copyOf(requests);
     }
 }

@@ -43,6 +43,7 @@ public final class AccessControl implements ServerInterceptor, AutoCloseable {
     private final Consensus consensus;
     private final boolean tls;
     private final AccessMarker marker;
+    private final AccessAudit audit;
     private final Journal.Subscription subscription;
     /// By the name of a method that is served.
     private final Map<String, AccessRequirement> requirements = new ConcurrentHashMap<>();
@@ -57,6 +58,7 @@ public final class AccessControl implements ServerInterceptor, AutoCloseable {
         this.consensus = consensus;
         this.tls = tls;
         marker = new AccessMarker(data);
+        audit = new AccessAudit(consensus.journal()::state);
         subscription = consensus.journal().follow(marker);
         if (tls) {
             rechecker.every(Duration.ofMillis(RECHECK_MILLIS), this::recheckStreams);
@@ -77,6 +79,10 @@ public final class AccessControl implements ServerInterceptor, AutoCloseable {
         };
     }
 
+    public AccessAudit audit() {
+        return audit;
+    }
+
     /// This node has applied everything that was committed before it started.
     public void caughtUp() {
         caughtUp = true;
@@ -88,15 +94,27 @@ public final class AccessControl implements ServerInterceptor, AutoCloseable {
         var method = call.getMethodDescriptor();
         var requirement = requirements.computeIfAbsent(method.getFullMethodName(), _ -> AccessRequirement.of(method));
         var attributes = call.getAttributes();
-        var peer = attributes.get(PEER);
         Caller caller;
         try {
             caller = admitFirst(attributes, method.getFullMethodName(), method.isSafe(), requirement);
         } catch (StatusRuntimeException refusal) {
+            audit.refusal(attributes, method.getFullMethodName(), refusal.getStatus());
             Statuses.close(call, refusal);
             return new ServerCall.Listener<>() {
             };
         }
+        if (!method.getFullMethodName().startsWith("fci.v1.")) {
+            return start(call, headers, next, caller, requirement);
+        }
+        var audited = new AuditedCall<>(call, caller, audit);
+        return audited.observe(start(audited, headers, next, caller, requirement));
+    }
+
+    private <Q, A> ServerCall.Listener<Q> start(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next,
+            Caller caller, AccessRequirement requirement) {
+        var method = call.getMethodDescriptor();
+        var attributes = call.getAttributes();
+        var peer = attributes.get(PEER);
         var context = caller.attachedTo(Context.current()).withValue(TRANSPORT, attributes);
         if (peer == null
                 || (caller.kind() == Caller.Kind.NODE && method.getType() == MethodDescriptor.MethodType.UNARY)) {
@@ -116,7 +134,12 @@ public final class AccessControl implements ServerInterceptor, AutoCloseable {
     ///
     /// @throws StatusRuntimeException the refusal
     public Caller admitRead(Attributes attributes, String path, Role needed) {
-        return admitFirst(attributes, path, true, new AccessRequirement.AtLeast(needed));
+        try {
+            return admitFirst(attributes, path, true, new AccessRequirement.AtLeast(needed));
+        } catch (StatusRuntimeException refusal) {
+            audit.refusal(attributes, path, refusal.getStatus());
+            throw refusal;
+        }
     }
 
     private Caller admitFirst(Attributes attributes, String method, boolean safe, AccessRequirement requirement) {

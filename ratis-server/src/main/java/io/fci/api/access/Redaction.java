@@ -89,6 +89,14 @@ public final class Redaction {
         };
     }
 
+    /// Whether a response has a value that only an administrator may read.
+    static boolean hasSecrets(Message message) {
+        return WITH_SECRETS.contains(message.getDescriptorForType())
+                ? !withoutSecrets(message).equals(message)
+                : paths(message).stream()
+                        .anyMatch(field -> children(message, field).stream().anyMatch(Redaction::hasSecrets));
+    }
+
     private static Map<String, String> hidden(Map<String, String> values) {
         return values.keySet().stream().collect(Collectors.toMap(name -> name, _ -> MARK));
     }

@@ -79,12 +79,12 @@ public final class SessionExchange extends SessionServiceGrpc.SessionServiceImpl
     /// The dashboards of the other hosts, as far as they have answered.
     public SortedMap<NodeName, String> otherUrls() {
         var others = new TreeMap<>(urls);
-        others.keySet().removeIf(node -> !isHost(node));
+        others.keySet().removeIf(node -> !directory.isHost(node));
         return others;
     }
 
     private Duration step() {
-        var hosts = directory.others().stream().filter(this::isHost).toList();
+        var hosts = directory.others().stream().filter(directory::isHost).toList();
         for (var node : senders.keySet()) {
             if (!hosts.contains(node)) {
                 senders.remove(node).close();
@@ -148,7 +148,7 @@ public final class SessionExchange extends SessionServiceGrpc.SessionServiceImpl
         }
         var response = ExchangeResponse.newBuilder().setUrl(ownUrl);
         // A node whose dashboard is not open yet asks for the sessions when it is.
-        if (!ownUrl.isEmpty() && isHost(sender.get())) {
+        if (!ownUrl.isEmpty() && directory.isHost(sender.get())) {
             receive(sender.get(), request.getUrl(), request.getTable());
             response.setTable(sessions.table());
         }
@@ -163,10 +163,6 @@ public final class SessionExchange extends SessionServiceGrpc.SessionServiceImpl
         if (!directory.config().witness()) {
             sessions.merge(table);
         }
-    }
-
-    private boolean isHost(NodeName node) {
-        return directory.member(node).filter(member -> !member.witness() && !member.former()).isPresent();
     }
 
     @Override

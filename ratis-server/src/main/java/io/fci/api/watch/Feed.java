@@ -59,7 +59,7 @@ public final class Feed implements AutoCloseable {
 
     /// Called on the applying thread.
     private void changed(Change change) {
-        long bytes = change instanceof Change.Advanced(var before, var after, var events)
+        long bytes = change instanceof Change.Advanced(var before, var after, var events, _)
                 ? RecentRevisions.heapBytes(before, after, events)
                 : 0;
         if (queuedHeapBytes.getAndAdd(bytes) > RecentRevisions.MAX_HEAP_BYTES
@@ -147,7 +147,7 @@ public final class Feed implements AutoCloseable {
 
     private void take(Input input) {
         switch (input) {
-            case Changed(Change.Advanced(var before, var after, var events), var heapBytes) -> {
+            case Changed(Change.Advanced(var before, var after, var events, _), var heapBytes) -> {
                 // After starting over, the queue may still bring what the present state has already.
                 if (after.revision() > state.revision()) {
                     state = after;

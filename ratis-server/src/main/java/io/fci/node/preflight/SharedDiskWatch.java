@@ -47,7 +47,7 @@ final class SharedDiskWatch implements AutoCloseable {
     }
 
     private boolean addsMount(Change change) {
-        return change instanceof Change.Advanced(var before, var after, _)
+        return change instanceof Change.Advanced(var before, var after, _, _)
                 && after.groups().changedSince(before.groups()).stream()
                         .anyMatch(name -> !before.group(name).map(group -> mounts(before, group)).orElse(List.of())
                                 .containsAll(after.group(name).map(group -> mounts(after, group)).orElse(List.of())));

@@ -56,7 +56,7 @@ final class DelegationWatch implements AutoCloseable {
     }
 
     private boolean addsSuspect(Change change) {
-        return change instanceof Change.Advanced(var before, var after, _)
+        return change instanceof Change.Advanced(var before, var after, _, _)
                 && after.groups().changedSince(before.groups()).stream().flatMap(name -> after.group(name).stream())
                         .anyMatch(group -> DelegationSuspects.of(after, group, self).stream()
                                 .anyMatch(resource -> !isStillSuspect(before, group, resource)));

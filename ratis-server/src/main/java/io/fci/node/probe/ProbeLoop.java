@@ -77,7 +77,7 @@ public final class ProbeLoop implements AutoCloseable {
     }
 
     private boolean isRelevant(Change change) {
-        return change.includes(TRIGGERS) || (change instanceof Change.Advanced(var before, var after, _)
+        return change.includes(TRIGGERS) || (change instanceof Change.Advanced(var before, var after, _, _)
                 && after.groups().changedSince(before.groups()).stream().flatMap(name -> after.group(name).stream())
                         .anyMatch(group -> group.probes().requests().containsKey(self)));
     }

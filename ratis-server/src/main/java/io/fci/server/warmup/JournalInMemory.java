@@ -39,7 +39,7 @@ final class JournalInMemory implements Journal {
         var before = state;
         var applied = Cluster.apply(before, entry);
         state = applied.state();
-        subscribers.forEach(f -> f.changed(new Change.Advanced(before, applied.state(), applied.events())));
+        subscribers.forEach(f -> f.changed(new Change.Advanced(before, applied)));
         return CompletableFuture.completedFuture(
                 OutcomeCodec.decodeOutcomes(OutcomeCodec.encode(applied.outcomes())).getFirst());
     }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -60,6 +61,7 @@ public final class Credentials implements AutoCloseable {
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
     private final AdvancedTlsX509TrustManager trust;
     private final Doorman doorman;
+    private volatile BiConsumer<String, String> refusalListener = (_, _) -> {};
     private final BackgroundTask reader = new BackgroundTask("certificates").onPlatformThread();
     private volatile Supplier<Tls> locations;
     private volatile Tls files;
@@ -165,7 +167,17 @@ public final class Credentials implements AutoCloseable {
     /// @param listed tests the fingerprint of a key
     public SslContext server(Predicate<String> listed) {
         return built(SslContextBuilder.forServer(keys).clientAuth(ClientAuth.REQUIRE),
-                new ListedKeyTrust(doorman, listed.or(members::isRevoked)));
+                new ListedKeyTrust(doorman, listed.or(members::isRevoked), this::refusedClient));
+    }
+
+    /// @param listener gets the name and the fingerprint in a certificate that the API or HTTP port has refused; it
+    ///        must not block
+    public void onRefusedClient(BiConsumer<String, String> listener) {
+        refusalListener = listener;
+    }
+
+    private void refusedClient(X509Certificate certificate) {
+        refusalListener.accept(NodeCertificates.nameOf(certificate), PeerIdentity.fingerprintOf(certificate));
     }
 
     /// For the HTTP port, which also admits clients without a certificate and does not speak HTTP/2.
@@ -175,7 +187,8 @@ public final class Credentials implements AutoCloseable {
         // Without the doorman: members never connect here, so a refusal says nothing about a member's certificate.
         var unrecorded = new MemberTrust(trust, () -> used, members);
         return SslContextBuilder.forServer(keys).clientAuth(ClientAuth.OPTIONAL)
-                .trustManager(new ListedKeyTrust(unrecorded, listed.or(members::isRevoked))).protocols("TLSv1.3")
+                .trustManager(new ListedKeyTrust(unrecorded, listed.or(members::isRevoked), this::refusedClient))
+                .protocols("TLSv1.3")
                 .build();
     }
 

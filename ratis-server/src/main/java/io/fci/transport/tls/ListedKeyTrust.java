@@ -3,6 +3,8 @@ package io.fci.transport.tls;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -12,8 +14,15 @@ import javax.net.ssl.X509ExtendedTrustManager;
 sealed class ListedKeyTrust extends X509ExtendedTrustManager permits MemberTrust {
     private final X509ExtendedTrustManager authorities;
     private final Predicate<String> listed;
+    private final Consumer<X509Certificate> refused;
 
     ListedKeyTrust(X509ExtendedTrustManager authorities, Predicate<String> listed) {
+        this(authorities, listed, _ -> {});
+    }
+
+    /// @param refused gets the certificate of each client that a Netty listener refuses
+    ListedKeyTrust(X509ExtendedTrustManager authorities, Predicate<String> listed, Consumer<X509Certificate> refused) {
+        this.refused = refused;
         this.authorities = authorities;
         this.listed = listed;
     }
@@ -24,8 +33,13 @@ sealed class ListedKeyTrust extends X509ExtendedTrustManager permits MemberTrust
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        if (isUnlisted(chain)) {
-            authorities.checkClientTrusted(chain, type, engine);
+        try {
+            if (isUnlisted(chain)) {
+                authorities.checkClientTrusted(chain, type, engine);
+            }
+        } catch (CertificateException e) {
+            Arrays.stream(chain).findFirst().ifPresent(refused);
+            throw e;
         }
     }
 

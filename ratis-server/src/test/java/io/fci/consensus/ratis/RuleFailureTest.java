@@ -63,7 +63,8 @@ class RuleFailureTest extends LabFixture {
                 throw new StackOverflowError();
             } else if (creates(entry, "encoding")) {
                 var unencodable = new Outcome.Refused(new Refusal(Refusal.Reason.STALE, null, Sorted.empty()));
-                return new Applied(state, Collections.nCopies(entry.proposals().size(), unencodable), List.of());
+                return new Applied(state, Collections.nCopies(entry.proposals().size(), unencodable), List.of(),
+                        List.of());
             }
             return Cluster.apply(state, entry);
         });

@@ -3,7 +3,7 @@ package io.fci.consensus.ratis.statemachine;
 import io.fci.consensus.Change;
 import io.fci.consensus.Journal.Subscriber;
 import io.fci.consensus.Journal.Subscription;
-import io.fci.core.state.Event;
+import io.fci.core.command.Applied;
 import io.fci.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +18,8 @@ public final class AppliedState {
         return state;
     }
 
-    void advance(State after, List<Event> events) {
-        publish(after, new Change.Advanced(state, after, events));
+    void advance(Applied applied) {
+        publish(applied.state(), new Change.Advanced(state, applied));
     }
 
     void restore(State after) {

@@ -114,7 +114,7 @@ public final class LogApplier {
         var next = result.applied();
         time.applied(next.state().clusterTime());
         current = new Snapshot(term, index, next.state());
-        published.advance(next.state(), next.events());
+        published.advance(next);
         applied.raise(index);
         return result.outcomes().array();
     }
