@@ -83,6 +83,14 @@ class AuthorsTest {
     }
 
     @Test
+    void theInstancesThatADrainStopsAreItsAuthors() {
+        begin(6);
+        play("bob: group agent every-node resources app", "settle agent");
+
+        assertAllBy("alice", EventCode.RESOURCE_OFFLINE, play("alice: drain b", "settle agent"));
+    }
+
+    @Test
     void theCopiesOfAGroupFollowItsAuthor() {
         begin(6);
 

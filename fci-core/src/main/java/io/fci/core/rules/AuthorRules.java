@@ -8,9 +8,10 @@ import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import io.fci.core.state.MessageCode;
 import io.fci.core.state.Names;
+import io.fci.core.state.NodeName;
 import io.fci.core.state.Operation;
-import io.fci.core.state.PauseState;
 import io.fci.core.state.State;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -26,6 +27,8 @@ public final class AuthorRules {
             EventCode.PRIMARY_PREPARED, EventCode.COPY_PROMOTED, EventCode.NODE_DRAINED, EventCode.VOTER_ADDED,
             EventCode.VOTER_DROPPED, EventCode.VOTERS_SETTLED, EventCode.FENCING_STARTED, EventCode.NODE_FENCED)
             .map(EventCode::name).collect(Collectors.toUnmodifiableSet());
+    private static final List<EventCode> STOPS = List.of(EventCode.GROUP_STOPPING, EventCode.RESOURCE_OFFLINE,
+            EventCode.GROUP_RELEASED);
 
     private AuthorRules() {}
 
@@ -53,8 +56,18 @@ public final class AuthorRules {
             return "";
         }
         // An event also names its group's last operation if that ended long ago.
-        return before.operation(event.operation()).map(earlier -> earlier.isRunning() ? initiator(earlier) : "")
-                .or(() -> after.operation(event.operation()).map(AuthorRules::initiator)).orElse("");
+        var earlier = before.operation(event.operation());
+        if (earlier.isPresent() && !earlier.get().isRunning()) {
+            // A drain stops a copy or an instance without an operation of that group.
+            return event.node().filter(_ -> STOPS.stream().anyMatch(event::is))
+                    .flatMap(node -> ofDrain(before, node)).orElse("");
+        }
+        return earlier.or(() -> after.operation(event.operation())).map(AuthorRules::initiator).orElse("");
+    }
+
+    private static Optional<String> ofDrain(State state, NodeName node) {
+        return state.node(node).flatMap(each -> each.pauseState().draining())
+                .flatMap(drain -> state.operation(drain.operation())).map(AuthorRules::initiator);
     }
 
     /// Of an operation that begins now. A drain or a rolling update begins most of them after its request.
@@ -64,10 +77,10 @@ public final class AuthorRules {
             return turn.principal();
         }
         var inherited = switch (cause) {
-            case NODE_DRAINED ->
-                state.ownerOf(group).flatMap(node -> node.pauseState().paused()).map(PauseState.Paused::by);
-            case CONFIG_CHANGED -> state.group(group.name().root())
-                    .map(root -> ofParent(turn, group, root).orElse(root.versions().updatedBy()));
+            case NODE_DRAINED -> group.ownerName().flatMap(node -> ofDrain(state, node));
+            // The update of another group can move this one, and its own last editor has no part in that.
+            case CONFIG_CHANGED -> state.group(group.name().root()).map(root -> ofParent(turn, group, root)
+                    .orElse(group.name().isChild() ? root.versions().updatedBy() : ""));
             case REQUESTED, INITIAL_PLACEMENT ->
                 state.group(group.name().root()).flatMap(root -> ofParent(turn, group, root));
             case RESOURCE_FAILED, NODE_LOST, FAILBACK, REQUIREMENT_FAILED -> Optional.<String>empty();
