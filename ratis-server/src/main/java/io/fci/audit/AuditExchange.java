@@ -28,6 +28,8 @@ final class AuditExchange extends AuditServiceGrpc.AuditServiceImplBase implemen
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditExchange.class);
     private static final int MAX_BATCH = 200;
+    /// More than the bounded texts of a record can take in UTF-8.
+    private static final int MAX_RECORD_BYTES = 4 << 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY = Duration.ofSeconds(5);
 
@@ -97,10 +99,19 @@ final class AuditExchange extends AuditServiceGrpc.AuditServiceImplBase implemen
                     Status.PERMISSION_DENIED.withDescription("a node sends only its own records").asRuntimeException());
             return;
         }
-        request.getRecordsList().forEach(
-                record -> received.accept(AuditRecords.bounded(record.toBuilder().setNode(request.getNode()))));
+        // A refusal of the whole batch would make the sender repeat it for ever.
+        request.getRecordsList().stream().limit(MAX_BATCH + 1).filter(AuditExchange::isAcceptable).forEach(
+                record -> received.accept(record.toBuilder().setNode(request.getNode()).build()));
         caller.onNext(AppendAuditResponse.getDefaultInstance());
         caller.onCompleted();
+    }
+
+    /// Changes come only from this host's own Raft log.
+    static boolean isAcceptable(AuditRecord record) {
+        return record.getSerializedSize() <= MAX_RECORD_BYTES && switch (record.getType()) {
+            case LOGIN, BACKUP, SECRET_READ, REFUSAL, DROPPED -> true;
+            case CHANGE, GAP, TYPE_UNSPECIFIED, UNRECOGNIZED -> false;
+        };
     }
 
     @Override

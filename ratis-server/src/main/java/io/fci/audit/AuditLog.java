@@ -7,8 +7,10 @@ import io.fci.time.BackgroundTask;
 import io.fci.time.Clock;
 import io.fci.transport.PeerChannels;
 import io.grpc.BindableService;
+import java.io.Flushable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -37,6 +39,9 @@ public final class AuditLog implements AutoCloseable {
     private final AuditExchange exchange;
     private final RepeatLimiter accessLimit = new RepeatLimiter(MAX_ACCESSES_PER_PERIOD);
     private final RepeatLimiter refusalLimit = new RepeatLimiter(MAX_REFUSALS_PER_PERIOD);
+    /// Anyone on the network can use this one up, which must not hide the refusals of users.
+    private final RepeatLimiter strangerLimit = new RepeatLimiter(MAX_REFUSALS_PER_PERIOD);
+    private final List<RepeatLimiter> limits = List.of(accessLimit, refusalLimit, strangerLimit);
     private final BackgroundTask writer = new BackgroundTask("audit-writer").onPlatformThread();
     private final BackgroundTask periods = new BackgroundTask("audit-periods");
     private boolean failing;
@@ -75,7 +80,8 @@ public final class AuditLog implements AutoCloseable {
     /// Records a call that this node has served or refused, and adds the time and the node.
     public void add(AuditRecord record) {
         var bounded = AuditRecords.bounded(record.toBuilder());
-        if ((isRefusal(record) ? refusalLimit : accessLimit).admits(bounded)) {
+        boolean stranger = record.getKey().isEmpty() || record.getAction().equals("TLS");
+        if ((!isRefusal(record) ? accessLimit : stranger ? strangerLimit : refusalLimit).admits(bounded)) {
             publish(bounded);
         }
     }
@@ -87,12 +93,12 @@ public final class AuditLog implements AutoCloseable {
 
     public Backlog backlog() {
         return new Backlog(queues.stream().map(AuditQueue::delay).max(Comparator.naturalOrder()).orElseThrow(),
-                queues.stream().mapToLong(AuditQueue::dropped).sum() + accessLimit.dropped() + refusalLimit.dropped());
+                queues.stream().mapToLong(AuditQueue::dropped).sum()
+                        + limits.stream().mapToLong(RepeatLimiter::dropped).sum());
     }
 
     private void endPeriod() {
-        accessLimit.endPeriod().forEach(this::publish);
-        refusalLimit.endPeriod().forEach(this::publish);
+        limits.forEach(limit -> limit.endPeriod().forEach(this::publish));
     }
 
     private void publish(AuditRecord record) {
@@ -113,14 +119,18 @@ public final class AuditLog implements AutoCloseable {
     }
 
     private synchronized Duration flush() {
-        try {
-            changes.flush();
-            accesses.flush();
-            refusals.flush();
-        } catch (IOException e) {
+        var errors = new ArrayList<IOException>();
+        for (var file : List.<Flushable>of(changes::flush, accesses::flush, refusals::flush)) {
+            try {
+                file.flush();
+            } catch (IOException e) {
+                errors.add(e);
+            }
+        }
+        if (!errors.isEmpty()) {
             if (!failing) {
                 LOG.warn("Cannot write the audit log; retrying, and dropping records once its queue is full: error={}",
-                        e.toString());
+                        errors.getFirst().toString());
             }
             failing = true;
             return RETRY;

@@ -5,6 +5,8 @@ import io.fci.core.command.AppliedRequest;
 import io.fci.core.command.CommandSubject;
 import io.fci.core.command.Proposal;
 import io.fci.core.state.Event;
+import io.fci.core.state.EventCode;
+import io.fci.core.state.State;
 import io.fci.proto.journal.AuditProto.AuditRecord;
 import io.fci.time.Clock;
 import java.io.IOException;
@@ -70,13 +72,34 @@ final class ChangeRecorder {
                     next = new Position(request.revision(), Math.max(next.wallMillis(), request.wallMillis()));
                 }
             }
-        } else if (revision > next.revision()) {
-            file.queue().add(AuditRecords.of(AuditRecord.Type.GAP, clock.wallMillis())
-                    .setFirstRevision(next.revision() + 1).setRevision(revision).build());
+        } else {
+            recordSnapshot(change.after());
         }
         var previous = position;
         position = next.max(new Position(revision, 0));
         return !position.equals(previous);
+    }
+
+    /// A recovery changes the state outside the Raft log, and skips revisions that never existed.
+    private void recordSnapshot(State state) {
+        long covered = position.revision();
+        for (var event : state.events().values()) {
+            if (event.is(EventCode.CLUSTER_RECOVERED) && event.revision() > covered) {
+                recordGap(covered, Long.parseLong(event.facts().getOrDefault("source_revision", "0")));
+                file.queue().add(AuditRecords.of(AuditRecord.Type.CHANGE, event.wallMillis()).setAuthor(event.author())
+                        .setAction("Recover").setObject(event.subject()).setEvent(event.reason())
+                        .setRevision(event.revision()).build());
+                covered = event.revision();
+            }
+        }
+        recordGap(covered, state.revision());
+    }
+
+    private void recordGap(long covered, long reached) {
+        if (reached > covered) {
+            file.queue().add(AuditRecords.of(AuditRecord.Type.GAP, clock.wallMillis()).setFirstRevision(covered + 1)
+                    .setRevision(reached).build());
+        }
     }
 
     private static AuditRecord record(AppliedRequest request, List<Event> events) {

@@ -8,4 +8,7 @@
 /// - Refusals have their own file and their own rate limit, because anyone on the network can cause them.
 /// - Rejected: Logback's rolling file. It neither syncs nor reports a failed write to its caller, so the position in
 ///   the Raft log could pass a record that was never stored.
+@NullMarked
 package io.fci.audit;
+
+import org.jspecify.annotations.NullMarked;

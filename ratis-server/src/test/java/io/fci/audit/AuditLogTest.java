@@ -19,7 +19,10 @@ import io.fci.config.NodeConfig;
 import io.fci.consensus.FakeJournal;
 import io.fci.core.command.Command;
 import io.fci.core.command.Proposal;
+import io.fci.core.state.Event;
+import io.fci.core.state.EventCode;
 import io.fci.core.state.Feature;
+import io.fci.core.state.Message;
 import io.fci.core.state.NodeName;
 import io.fci.core.state.State;
 import io.fci.proto.journal.AuditProto.AuditRecord;
@@ -37,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -160,17 +164,43 @@ class AuditLogTest {
     }
 
     @Test
-    void aFloodOfRefusalsIsLimitedAndDisplacesNoLogin() throws IOException {
+    void aRecoveryIsAChangeAndItsSkippedRevisionsAreNoGap() throws IOException {
+        var seen = run(State.EMPTY, AuditLogTest::firstEntries);
+        var recovery = new Event(1_000, 0, 0, Event.Severity.CRITICAL, EventCode.CLUSTER_RECOVERED.name(), "cluster",
+                Optional.empty(), Message.none(), OptionalLong.empty(), new TreeMap<>(Map.of("source_revision", "3")));
+
+        run(seen.toBuilder().revision(1_000).build().with(List.of(recovery.withAuthor("fci recover"))), _ -> {});
+
+        assertThat(read("changes.log"))
+                .extracting(AuditRecord::getType, AuditRecord::getAuthor, AuditRecord::getRevision).containsExactly(
+                        tuple(Type.CHANGE, "alice", 2L), tuple(Type.GAP, "", 3L),
+                        tuple(Type.CHANGE, "fci recover", 1_000L));
+    }
+
+    @Test
+    void aPeerCanSendNeitherAChangeNorALargeRecord() {
+        var longest = "東".repeat(AuditRecords.MAX_TEXT_LENGTH);
+        assertThat(List.of(LOGIN, LOGIN.toBuilder().setAuthor(longest).setAction(longest).setObject(longest)
+                .setReason(longest).build())).allMatch(AuditExchange::isAcceptable);
+        assertThat(List.of(LOGIN.toBuilder().setType(Type.CHANGE).build(),
+                LOGIN.toBuilder().setKey("x".repeat(5_000)).build())).noneMatch(AuditExchange::isAcceptable);
+    }
+
+    @Test
+    void aFloodOfRefusalsIsLimitedAndDisplacesNoUser() throws IOException {
         try (var log = open()) {
             for (int i = 0; i < AuditLog.MAX_REFUSALS_PER_PERIOD + 7; i++) {
                 log.add(AuditRecord.newBuilder().setType(Type.REFUSAL)
                         .setAuthor(i + "\"}\n{\"type\":\"CHANGE\"}" + "x".repeat(1_000)).build());
             }
             List.of(LOGIN, LOGIN, LOGIN).forEach(log::add);
+            log.add(AuditRecord.newBuilder().setType(Type.REFUSAL).setAuthor("olga").setKey("listed").build());
             assertThat(log.backlog().dropped()).isEqualTo(7);
         }
 
-        assertThat(read("refusals.log")).hasSize(AuditLog.MAX_REFUSALS_PER_PERIOD).allMatch(
+        var refusals = read("refusals.log");
+        assertThat(refusals.removeLast().getAuthor()).isEqualTo("olga");
+        assertThat(refusals).hasSize(AuditLog.MAX_REFUSALS_PER_PERIOD).allMatch(
                 line -> line.getType() == Type.REFUSAL && line.getAuthor().length() == AuditRecords.MAX_TEXT_LENGTH);
         assertThat(read("access.log")).extracting(AuditRecord::getType, AuditRecord::getCount)
                 .containsExactly(tuple(Type.LOGIN, 0L), tuple(Type.LOGIN, 2L), tuple(Type.DROPPED, 7L));

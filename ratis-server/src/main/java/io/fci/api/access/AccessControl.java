@@ -6,6 +6,7 @@ import io.fci.api.call.Statuses;
 import io.fci.api.call.UnaryCalls;
 import io.fci.consensus.Journal;
 import io.fci.core.state.Access.Role;
+import io.fci.proto.journal.JoinServiceGrpc;
 import io.fci.time.BackgroundTask;
 import io.fci.transport.tls.PeerIdentity;
 import io.fci.v1.ErrorReason;
@@ -103,7 +104,9 @@ public final class AccessControl implements ServerInterceptor, AutoCloseable {
             return new ServerCall.Listener<>() {
             };
         }
-        if (!method.getFullMethodName().startsWith("fci.v1.")) {
+        // A join is the one call outside the public API whose handler checks a credential.
+        if (!method.getFullMethodName().startsWith("fci.v1.")
+                && !JoinServiceGrpc.SERVICE_NAME.equals(method.getServiceName())) {
             return start(call, headers, next, caller, requirement);
         }
         var audited = new AuditedCall<>(call, caller, audit);

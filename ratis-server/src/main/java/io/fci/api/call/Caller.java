@@ -1,6 +1,7 @@
 package io.fci.api.call;
 
 import io.fci.core.state.Access.Role;
+import io.fci.core.state.Event;
 import io.fci.v1.ErrorReason;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
@@ -16,9 +17,9 @@ public record Caller(String principal, Role role, Kind kind, String fingerprint)
 
     private static final Context.Key<Caller> CURRENT = Context.key("fci-caller");
 
-    /// A certificate can have an empty subject, and an empty principal would stand for the cluster itself.
+    /// A certificate can have an empty subject, and that would stand for the cluster itself, as its own name does.
     public Caller {
-        principal = principal.isEmpty() ? "unnamed" : principal;
+        principal = principal.isEmpty() || principal.equals(Event.SYSTEM) ? "unnamed" : principal;
     }
 
     public enum Kind {
