@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.util.JsonFormat;
 import io.fci.api.ApiServer;
+import io.fci.api.StartFailed;
 import io.fci.api.TestNode;
 import io.fci.api.service.OwnLease;
 import io.fci.api.validation.AddressProbe;
@@ -241,7 +242,7 @@ class AuditLogTest {
     }
 
     @Test
-    void aWitnessSendsItsRecordsToTheHostsAndKeepsNone() throws Exception {
+    void aWitnessSendsItsRecordsToTheHostsAndKeepsNone() throws InterruptedException, StartFailed {
         var received = new LinkedBlockingQueue<AuditRecord>();
         var host = TestNode.config("127.0.0.1", 0, Optional.empty());
         var name = new NodeName("w");

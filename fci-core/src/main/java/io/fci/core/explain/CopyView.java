@@ -115,8 +115,8 @@ public record CopyView(NodeName node, Role role, Condition condition, boolean in
                 details.flatMap(Optional::stream).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")));
     }
 
-    /// Without a primary, no standby reports that it does not stream. If no copy is a member, as after a recovery of the
-    /// cluster, the level only means that nothing is known.
+    /// Without a primary, no standby reports that it does not stream. If no copy is a member, as after a recovery of
+    /// the cluster, the level only means that nothing is known.
     private static boolean isLeftBehind(Group group, Copy copy) {
         var replication = group.replication();
         return group.owner().isEmpty() && copy.standing().level() == CopyStanding.Level.BEHIND
