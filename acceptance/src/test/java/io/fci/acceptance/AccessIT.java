@@ -71,7 +71,7 @@ class AccessIT {
                 .orFail();
         var status = eventually("the check passes", LIMIT, () -> as("guest", "status", "--check"),
                 seen -> seen.code() == 0);
-        assertThat(status.out()).startsWith("OK").contains("user guest expires at");
+        assertThat(status.out()).startsWith("OK").contains("user guest expires in");
     }
 
     private void authorsAndTheAuditLogSurviveTheLossOfANode() {

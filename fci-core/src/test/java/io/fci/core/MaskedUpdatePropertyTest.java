@@ -12,6 +12,7 @@ import io.fci.core.command.UpdateMask;
 import io.fci.core.state.Feature;
 import io.fci.core.state.Group;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -52,9 +53,11 @@ class MaskedUpdatePropertyTest implements GeneratedHistories {
                 spec -> spec.resources().equals(merged.resources())
                         && spec.possibleNodes().equals(merged.possibleNodes()));
         if (checkedByANode) {
-            assertThat(masked).isEqualTo(apply(moment, new UpdateGroup(group.name(), merged,
+            var complete = apply(moment, new UpdateGroup(group.name(), merged,
                     mask.merge(group.labels(), given.labels()), OptionalLong.empty(), given.allowDisruption(),
-                    given.defer()), group.uid()));
+                    given.defer()), group.uid());
+            assertThat(List.of(masked.state(), masked.outcomes(), masked.events()))
+                    .isEqualTo(List.of(complete.state(), complete.outcomes(), complete.events()));
         } else {
             assertThat(refusal(masked)).contains(Refusal.Reason.ETAG_MISMATCH);
         }

@@ -14,19 +14,15 @@ import io.fci.core.state.State;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Records who caused events and operations. No decision depends on it.
 public final class AuthorRules {
     /// The events that carry out an operation. A failure that merely happens during one is not its initiator's doing.
-    private static final Set<String> STEPS = Stream.of(EventCode.GROUP_ASSIGNED, EventCode.GROUP_START_DEFERRED,
+    private static final List<EventCode> STEPS = List.of(EventCode.GROUP_ASSIGNED, EventCode.GROUP_START_DEFERRED,
             EventCode.GROUP_ONLINE, EventCode.GROUP_MOVING, EventCode.GROUP_STOPPING, EventCode.GROUP_RELEASED,
             EventCode.GROUP_OFFLINE, EventCode.GROUP_DELETED, EventCode.RESOURCE_ONLINE, EventCode.RESOURCE_OFFLINE,
             EventCode.PRIMARY_PREPARED, EventCode.COPY_PROMOTED, EventCode.NODE_DRAINED, EventCode.VOTER_ADDED,
-            EventCode.VOTER_DROPPED, EventCode.VOTERS_SETTLED, EventCode.FENCING_STARTED, EventCode.NODE_FENCED)
-            .map(EventCode::name).collect(Collectors.toUnmodifiableSet());
+            EventCode.VOTER_DROPPED, EventCode.VOTERS_SETTLED, EventCode.FENCING_STARTED, EventCode.NODE_FENCED);
     private static final List<EventCode> STOPS = List.of(EventCode.GROUP_STOPPING, EventCode.RESOURCE_OFFLINE,
             EventCode.GROUP_RELEASED);
 
@@ -52,7 +48,7 @@ public final class AuthorRules {
     }
 
     private static String initiatorOfStep(Event event, State before, State after) {
-        if (!STEPS.contains(event.reason())) {
+        if (STEPS.stream().noneMatch(event::is)) {
             return "";
         }
         // An event also names its group's last operation if that ended long ago.

@@ -47,8 +47,8 @@ class UserExpiryTest {
         assertThat(health.verdict()).isEqualTo(ClusterHealth.Verdict.OK);
         assertThat(health.reminders()).extracting(HealthReminder::subject).containsExactly("users/prometheus",
                 "users/month");
-        assertThat(health.reminders().getFirst().message())
-                .isEqualTo("user prometheus expires at 2023-11-14T23:13:20Z");
+        assertThat(health.reminders()).extracting(HealthReminder::message)
+                .containsExactly("user prometheus expires in 60 min", "user month expires in 30 days");
         assertThat(health(new Contact.Behind()).reminders()).isEmpty();
     }
 
