@@ -221,7 +221,7 @@ class ContainmentIT {
         create(PROCESS, "systemctl --user start other; exec sleep infinity");
         eventually("the status names it", LIMIT, () -> machines.on("n1", "fci status").out(),
                 status -> status.contains("DEGRADED") && status.contains("systemd --user"));
-        await("the log knows of the work", "fci status g | grep 'only fencing or an operator allows a failover'");
+        await("the log knows of the work", "fci explain g | grep 'only fencing or an operator allows a failover'");
         run("printf '#!/bin/sh\\nexec sleep infinity' > /srv/start; fci resource restart g/process");
         var guard = run("cat /run/fci/guard.pid").strip();
         run("kill -KILL " + guard);

@@ -92,13 +92,14 @@ class ProcessesIT {
 
     @Test
     void aProgramFindsWhatItIsGiven() {
-        var environment = lab.write("environment", "# of this node\nCOLOR='dark blue'\n");
+        // A longer value would be masked in the output.
+        var environment = lab.write("environment", "# of this node\nCOLOR='a red'\n");
         lab.fci("create", "given", "--process",
                 "/bin/sh -c 'ulimit -n; ulimit -Hn; ulimit -c; nice; echo $COLOR; exec sleep 1000'", "--limit",
                 "nofile=1000:2000", "--limit", "core=0", "--nice", "5", "--environment-file", environment.toString(),
                 "--environment-file", "-/nowhere").orFail();
         eventually("it says what it has", LIMIT, () -> lab.fci("logs", "given", "-o", "name").orFail().out(),
-                said -> said.equals("1000\n2000\n0\n5\ndark blue\n"));
+                said -> said.equals("1000\n2000\n0\n5\na red\n"));
         lab.fci("delete", "given", "--force").orFail();
     }
 
@@ -191,8 +192,8 @@ class ProcessesIT {
             TextFiles.write(file, orders(link, directory, true));
             lab.fci("create", "-f", file.toString()).orFail();
             var first = lab.group("orders").owner();
-            // Nobody who is known to the group.
-            lab.onNode(first, "/bin/sh", "-c", "cd '" + directory + "'; sleep 1000 > /dev/null 2>&1 &").orFail();
+            // With the group's own command, it would be a stray.
+            lab.onNode(first, "/bin/sh", "-c", "cd '" + directory + "'; sleep 2000 > /dev/null 2>&1 &").orFail();
             lab.fci("move", "orders").orFail();
             var second = lab.online("orders").owner();
             assertThat(lab.onNode(second, "cat", directory + "/owners").orFail().out())
