@@ -431,7 +431,10 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                             case MANUAL -> " once an operator has confirmed that " + owner + " is down";
                         } + group.spec().requiredGroups().stream().map(name -> ", provided that " + name + " is online")
                                 .collect(Collectors.joining())
-                        + promotionConditions(state, group))
+                        + promotionConditions(state, group)
+                        + (CopyStates.keepsLastWrites(state, group) && CopyStates.isCatchingUp(state, group, n)
+                                ? ", and the writes that it lacks are lost"
+                                : ""))
                 .orElse("no node can take over");
     }
 

@@ -151,12 +151,7 @@ public final class Placement {
             return List.of();
         }
         var nodes = afterOwnerLoss(state, group);
-        if (!CopyStates.keepsLastWrites(state, group)) {
-            return nodes;
-        }
-        // The asynchronous copy with the most data takes over.
-        var current = nodes.stream().filter(node -> !CopyStates.isCatchingUp(state, group, node)).toList();
-        return current.isEmpty() ? nodes : current;
+        return CopyStates.keepsLastWrites(state, group) ? PrimaryChoice.contenders(state, group, nodes) : nodes;
     }
 
     /// Like [#expected], but may name a node that is not eligible yet: a required standby is lost with the owner,

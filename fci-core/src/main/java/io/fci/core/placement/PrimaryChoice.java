@@ -68,10 +68,13 @@ public final class PrimaryChoice {
     }
 
     /// Those of `nodes` that can be the [#winner]: an impaired synchronous copy loses to any other, whatever its data.
-    /// So does one with a replay backlog among the rest.
+    /// So does one with a replay backlog among the rest, and an asynchronous one that is catching up.
     public static List<NodeName> contenders(State state, Group group, List<NodeName> nodes) {
-        if (group.spec().role().isEmpty() || CopyStates.policy(group).asynchronous()) {
+        if (group.spec().role().isEmpty()) {
             return nodes;
+        }
+        if (CopyStates.policy(group).asynchronous()) {
+            return without(nodes, node -> CopyStates.isCatchingUp(state, group, node));
         }
         return without(without(nodes, node -> CopyStates.isImpaired(state, group, node)),
                 node -> hasBacklog(state, group, node));
