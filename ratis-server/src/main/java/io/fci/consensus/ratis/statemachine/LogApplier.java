@@ -112,7 +112,7 @@ public final class LogApplier {
         evaluated = null;
         var result = known != null && known.isOf(current.state(), data) ? known : evaluate(current.state(), data);
         var next = result.applied();
-        time.applied(next.state().clusterTime());
+        time.applied(term, index, next.state().clusterTime());
         current = new Snapshot(term, index, next.state());
         published.advance(next);
         applied.raise(index);
@@ -126,7 +126,7 @@ public final class LogApplier {
         lock.lock();
         try {
             if (snapshot.index() > current.index()) {
-                time.applied(snapshot.state().clusterTime());
+                time.applied(snapshot.term(), snapshot.index(), snapshot.state().clusterTime());
                 current = snapshot;
                 published.restore(snapshot.state());
                 applied.raise(snapshot.index());

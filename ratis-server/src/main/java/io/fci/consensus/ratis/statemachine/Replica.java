@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -142,7 +143,15 @@ public final class Replica extends BaseStateMachine {
         if (request != null && request.getClientId().equals(self)) {
             appended.add(request.getCallId());
         }
+        time.appending(configurationTerm, log.getNextIndex());
         return context;
+    }
+
+    /// Ratis calls this when a follower appends an entry, or else just before it applies one that lacks a context.
+    @Override
+    public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
+        time.appending(entry.getTerm(), entry.getIndex());
+        return super.startTransaction(entry, role);
     }
 
     private boolean hasUnappliedCommands(RaftLog log) throws IOException {
