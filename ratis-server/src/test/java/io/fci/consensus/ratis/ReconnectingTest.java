@@ -50,6 +50,17 @@ class ReconnectingTest extends LabFixture {
                 .allMatch(name -> lab.has(name, "afterwards")));
     }
 
+    @Test
+    @Timeout(240)
+    void connectionsThatAreSlowToOpenAreNotReplacedForEver() throws CannotStart {
+        lab = Lab.wired(data);
+        lab.wires().delayNewConnections(Duration.ofSeconds(6));
+        Lab.NAMES.forEach(lab.wires()::disconnect);
+        Lab.await("nobody leads", () -> Lab.NAMES.stream().noneMatch(lab::knowsALeader));
+        Lab.NAMES.forEach(lab.wires()::reconnect);
+        Lab.await("all know a leader", WAN_TIMEOUT, () -> Lab.NAMES.stream().allMatch(lab::knowsALeader));
+    }
+
     /// Signs of life that are answered over one connection must not hide that another one carries nothing.
     @Test
     void whicheverConnectionFallsSilentTheFollowerIsFed() throws CannotStart {

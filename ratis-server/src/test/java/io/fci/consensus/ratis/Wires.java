@@ -65,6 +65,11 @@ public final class Wires implements AutoCloseable {
         of(node).forEach(wire -> wire.nanosPerByte = 1_000_000_000L / bytesPerSecond);
     }
 
+    /// Delays the first bytes of each new connection, as a TLS handshake does on an overloaded machine.
+    void delayNewConnections(Duration delay) {
+        wires.forEach(wire -> wire.handshake = delay);
+    }
+
     public void mend(NodeName node) {
         of(node).forEach(wire -> wire.cut = false);
     }
@@ -137,6 +142,7 @@ public final class Wires implements AutoCloseable {
         private volatile boolean cut;
         private volatile boolean met;
         private volatile long nanosPerByte;
+        private volatile Duration handshake = Duration.ZERO;
         private volatile CountDownLatch release = new CountDownLatch(0);
         private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
         /// Of each connection to the Raft port, in their order.
@@ -193,6 +199,7 @@ public final class Wires implements AutoCloseable {
         private void carry(Socket source, Socket sink, AtomicBoolean silenced) {
             var bytes = new byte[64 << 10];
             try (source; sink) {
+                Thread.sleep(handshake);
                 int length;
                 while ((length = source.getInputStream().read(bytes)) >= 0) {
                     release.await();

@@ -29,6 +29,11 @@ public final class Knocking {
         return seen == Seen.AWAY;
     }
 
+    /// Whether the machine has accepted a connection during this silence.
+    boolean isThere() {
+        return seen == Seen.THERE;
+    }
+
     /// The next silence is another one.
     public void forget() {
         seen = Seen.NOTHING;

@@ -44,6 +44,10 @@ public final class Reconnecting implements Runnable {
     /// most two seconds apart.
     private static final Duration ENOUGH = Duration.ofSeconds(3);
 
+    /// A peer that accepts connections gets this many times as long after the first replacement. On overloaded machines
+    /// a handshake takes longer than [#ENOUGH], and each replacement would start it again.
+    private static final int BUSY_FACTOR = 4;
+
     /// A follower checks its connection to another follower once in this many runs.
     private static final int FOLLOWER_CHECK_RUNS = 20;
 
@@ -85,19 +89,19 @@ public final class Reconnecting implements Runnable {
                 if (!isOtherFollower(peer)) {
                     unanswered.remove(peer);
                 } else if (followerRuns.merge(peer, 0, (runs, _) -> (runs + 1) % FOLLOWER_CHECK_RUNS) == 0) {
-                    check(peer);
+                    check(peer, door);
                 }
                 return;
             }
-            check(peer);
+            check(peer, door);
             door.ifPresent(each -> each.knock(() -> isBack(peer)));
         });
     }
 
-    private void check(RaftPeerId peer) {
+    private void check(RaftPeerId peer, Optional<Knocking> door) {
         if (asked.add(peer)) {
             answer(peer).handle((reply, error) -> error == null ? Status.OK : Status.fromThrowable(error))
-                    .thenAccept(status -> answered(peer, status));
+                    .thenAccept(status -> answered(peer, door, status));
         }
     }
 
@@ -178,7 +182,7 @@ public final class Reconnecting implements Runnable {
         }
     }
 
-    private void answered(RaftPeerId peer, Status status) {
+    private void answered(RaftPeerId peer, Optional<Knocking> door, Status status) {
         boolean silent = switch (status.getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> true;
             // Whatever else it says, it has come over this connection.
@@ -194,7 +198,10 @@ public final class Reconnecting implements Runnable {
             LOG.warn("Peer does not respond on its Raft port; reconnecting: peer={} error={}", peer,
                     Causes.sentence(status.asException()));
         }
-        if (now % questions == 0) {
+        var busy = door.filter(each -> each.isThere() && status.getCode() == Status.Code.DEADLINE_EXCEEDED);
+        if ((now - questions) % (busy.isPresent() ? questions * BUSY_FACTOR : questions) == 0) {
+            // Its machine may have failed since it accepted a connection.
+            busy.ifPresent(Knocking::forget);
             replace(peer, status);
         } else {
             asked.remove(peer);
