@@ -178,7 +178,7 @@ final class VolumeProbe {
         } else if (signals.saving) {
             daemon.accept(withVolume("", true));
         } else if (serverIsSlow) {
-            // A demotion takes a dozen requests, and a kill in the middle would lose the last writes.
+            // A demotion or a stop may be waiting for this step, and a kill would lose the last writes.
             daemon.accept(withVolume(last.trouble(), last.phase() == Phase.PRIMARY && last.trouble().isEmpty()));
         }
     }

@@ -58,7 +58,7 @@ interface DriverVerbs {
     /// Is called before any other verb.
     void open(CopyGoal goal);
 
-    /// May run beside another verb.
+    /// May run beside another verb, except [#demote].
     ///
     /// @throws ServerRefusal if the server is alive, but does not let the driver in
     Report status() throws IOException, InterruptedException;
@@ -70,6 +70,11 @@ interface DriverVerbs {
 
     /// Whether the server refused new clients for their number, as of the last [#status].
     default boolean connectionsExhausted() {
+        return false;
+    }
+
+    /// Whether the server has lately kept a request waiting. Only for a driver whose requests all have a timeout.
+    default boolean answersSlowly() {
         return false;
     }
 

@@ -23,8 +23,8 @@ final class RedisBusyCheck {
     private Optional<Path> mainThread = Optional.empty();
     private OptionalLong busySince = OptionalLong.empty();
 
-    interface Request<T> {
-        T send() throws IOException;
+    interface Request<T, E extends Exception> {
+        T send() throws IOException, E;
     }
 
     RedisBusyCheck(LongSupplier millis) {
@@ -36,7 +36,7 @@ final class RedisBusyCheck {
     }
 
     /// @throws ServerRefusal also while the server is too busy to answer
-    <T> T run(Request<T> request) throws IOException {
+    <T, E extends Exception> T run(Request<T, E> request) throws IOException, E {
         long before = cpuTicks();
         long since = busySince.orElse(millis.getAsLong());
         busySince = OptionalLong.empty();

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fci.copy.driver.LocalConnection;
 import io.fci.copy.driver.ServerRefusal;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,15 +23,22 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends commands to Redis over its Unix socket. It keeps one connection, which outlasts a changed password and needs
 /// no free slot. Thread-safe.
+///
+/// A round trip takes seconds on a server that loads its data or runs slow commands, however many commands it carries.
 final class RedisClient {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration SLOW_ANSWER = Duration.ofMillis(500);
+    /// A request may slip in between two slow commands, so one quick answer proves nothing.
+    private static final Duration SLOW_PERIOD = Duration.ofSeconds(10);
     /// The variable of `redis-cli`.
     private static final Optional<String> PASSWORD = Optional.ofNullable(System.getenv("REDISCLI_AUTH"));
 
     private final Path socket;
     private final Runnable onRequest;
+    private final LongSupplier monotonicNanos;
     private @Nullable LocalConnection kept;
     private volatile boolean needsPassword;
+    private volatile OptionalLong slowAtNanos = OptionalLong.empty();
 
     /// An error reply.
     static final class Refused extends ServerRefusal {
@@ -41,10 +52,31 @@ final class RedisClient {
         }
     }
 
+    /// The answer to one command.
+    ///
+    /// @param text the last value; empty after a refusal
+    record Reply(String text, Optional<Refused> refusal) {
+        String require() throws Refused {
+            if (refusal.isPresent()) {
+                throw refusal.get();
+            }
+            return text;
+        }
+    }
+
+    /// The fields of `INFO`, and settings as from [#settings].
+    record Readings(Map<String, String> info, Map<String, String> settings) {}
+
     /// @param onRequest is run before each wait for the server
-    RedisClient(Path socket, Runnable onRequest) {
+    RedisClient(Path socket, Runnable onRequest, LongSupplier monotonicNanos) {
         this.socket = socket;
         this.onRequest = onRequest;
+        this.monotonicNanos = monotonicNanos;
+    }
+
+    /// Whether the server has lately kept a request waiting.
+    boolean answersSlowly() {
+        return slowAtNanos.stream().anyMatch(at -> monotonicNanos.getAsLong() - at < SLOW_PERIOD.toNanos());
     }
 
     /// Empty if the server has none.
@@ -53,8 +85,12 @@ final class RedisClient {
     }
 
     Map<String, String> info() throws IOException {
+        return fieldsOf(call("INFO"));
+    }
+
+    static Map<String, String> fieldsOf(String info) {
         var fields = new HashMap<String, String>();
-        call("INFO").lines().map(line -> line.split(":", 2)).filter(parts -> parts.length == 2)
+        info.lines().map(line -> line.split(":", 2)).filter(parts -> parts.length == 2)
                 .forEach(parts -> fields.put(parts[0], parts[1]));
         return fields;
     }
@@ -64,10 +100,23 @@ final class RedisClient {
         return call("CONFIG", "GET", name);
     }
 
-    /// As [#setting], in one round trip, which takes seconds on a server that loads its data or runs slow commands.
-    Map<String, String> settings(String... names) throws IOException {
-        var values = replies(Stream.of(names).map(name -> List.of("CONFIG", "GET", name)).toList());
-        return IntStream.range(0, names.length).boxed().collect(Collectors.toMap(i -> names[i], values::get));
+    /// As [#setting], in one round trip.
+    Map<String, String> settings(List<String> names) throws IOException {
+        return byName(names, require(attempt(configGets(names).toList())));
+    }
+
+    /// As [#info] and [#settings], in one round trip.
+    Readings infoAndSettings(List<String> names) throws IOException {
+        var values = require(attempt(Stream.concat(Stream.of(List.of("INFO")), configGets(names)).toList()));
+        return new Readings(fieldsOf(values.getFirst()), byName(names, values.subList(1, values.size())));
+    }
+
+    private static Stream<List<String>> configGets(List<String> names) {
+        return names.stream().map(name -> List.of("CONFIG", "GET", name));
+    }
+
+    private static Map<String, String> byName(List<String> names, List<String> values) {
+        return IntStream.range(0, names.size()).boxed().collect(Collectors.toMap(names::get, values::get));
     }
 
     String call(String... command) throws IOException {
@@ -78,20 +127,26 @@ final class RedisClient {
     ///
     /// @return the last value of the last reply
     String pipeline(List<List<String>> commands) throws IOException {
-        return replies(commands).getLast();
+        return require(attempt(commands)).getLast();
     }
 
-    private synchronized List<String> replies(List<List<String>> commands) throws IOException {
+    private static List<String> require(List<Reply> replies) throws Refused {
+        var values = new ArrayList<String>();
+        for (var reply : replies) {
+            values.add(reply.require());
+        }
+        return values;
+    }
+
+    /// As [#pipeline], for a caller that can do without some of the commands.
+    synchronized List<Reply> attempt(List<List<String>> commands) throws IOException {
         boolean proven = kept != null;
         var connection = kept == null ? connect(TIMEOUT) : kept;
         kept = null;
         try {
             var replies = exchange(connection, commands);
-            kept = connection;
+            kept = proven || replies.stream().allMatch(reply -> reply.refusal().isEmpty()) ? connection : null;
             return replies;
-        } catch (Refused e) {
-            kept = proven ? connection : null;
-            throw e;
         } finally {
             if (kept == null) {
                 connection.close();
@@ -102,7 +157,7 @@ final class RedisClient {
     /// As [#pipeline], for commands that block the server.
     void slowPipeline(Duration timeout, List<List<String>> commands) throws IOException {
         try (var connection = connect(timeout)) {
-            exchange(connection, commands);
+            require(exchange(connection, commands));
         }
     }
 
@@ -122,11 +177,11 @@ final class RedisClient {
     /// A server without a password refuses `AUTH`, but nothing else.
     private void authenticate(LocalConnection connection, String password) throws IOException {
         try {
-            exchange(connection, List.of(List.of("AUTH", password)));
+            require(exchange(connection, List.of(List.of("AUTH", password))));
             needsPassword = true;
         } catch (Refused refusal) {
             try {
-                exchange(connection, List.of(List.of("INFO", "server")));
+                require(exchange(connection, List.of(List.of("INFO", "server"))));
             } catch (IOException e) {
                 refusal.addSuppressed(e);
                 throw refusal;
@@ -135,7 +190,7 @@ final class RedisClient {
     }
 
     /// Reads every reply, so that the connection stays usable after a refusal.
-    private List<String> exchange(LocalConnection connection, List<List<String>> commands) throws IOException {
+    private List<Reply> exchange(LocalConnection connection, List<List<String>> commands) throws IOException {
         onRequest.run();
         var request = new StringBuilder();
         for (var command : commands) {
@@ -150,19 +205,35 @@ final class RedisClient {
             read(connection);
             throw e;
         }
-        var replies = new ArrayList<String>();
-        var refusals = new ArrayList<Refused>();
-        for (int left = commands.size(); left > 0; left--) {
-            try {
-                replies.add(read(connection));
-            } catch (Refused e) {
-                refusals.add(e);
+        var replies = new ArrayList<Reply>();
+        long sentAt = monotonicNanos.getAsLong();
+        try {
+            replies.add(reply(connection));
+        } finally {
+            // Only the first reply counts, because a later command may wait on purpose.
+            long now = monotonicNanos.getAsLong();
+            if (now - sentAt >= SLOW_ANSWER.toNanos()) {
+                slowAtNanos = OptionalLong.of(now);
             }
         }
-        if (!refusals.isEmpty()) {
-            throw refusals.getFirst();
+        try {
+            while (replies.size() < commands.size()) {
+                replies.add(reply(connection));
+            }
+        } catch (EOFException | SocketException e) {
+            // A server with too many clients may also close the connection after the request has been sent.
+            replies.getFirst().require();
+            throw e;
         }
         return replies;
+    }
+
+    private static Reply reply(LocalConnection connection) throws IOException {
+        try {
+            return new Reply(read(connection), Optional.empty());
+        } catch (Refused e) {
+            return new Reply("", Optional.of(e));
+        }
     }
 
     private static String read(LocalConnection connection) throws IOException {

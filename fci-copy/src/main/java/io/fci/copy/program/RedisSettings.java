@@ -31,10 +31,11 @@ record RedisSettings(Optional<Path> appendFile, boolean snapshots, boolean stops
     /// By the kernel's default.
     private static final long WRITEBACK_MILLIS = 35_000;
     private static final int MAX_INCLUDE_DEPTH = 4;
+    /// The settings that [#of] reads, and the data directory.
+    static final List<String> NAMES = List.of("dir", "min-replicas-to-write", "appendonly", "appenddirname",
+            "appendfilename", "save", "stop-writes-on-bgsave-error", "appendfsync", "no-appendfsync-on-rewrite");
 
-    static RedisSettings of(RedisClient redis, List<String> overridden) throws IOException {
-        var values = redis.settings("min-replicas-to-write", "appendonly", "appenddirname", "appendfilename", "save",
-                "stop-writes-on-bgsave-error", "appendfsync", "no-appendfsync-on-rewrite");
+    static RedisSettings of(Map<String, String> values, List<String> overridden) {
         var minReplicas = values.getOrDefault("min-replicas-to-write", "");
         return new RedisSettings(Optional.of(appendFile(values)).filter(_ -> "yes".equals(values.get("appendonly"))),
                 !"".equals(values.get("save")), "yes".equals(values.get("stop-writes-on-bgsave-error")),
@@ -46,7 +47,7 @@ record RedisSettings(Optional<Path> appendFile, boolean snapshots, boolean stops
     }
 
     static Path appendFile(RedisClient redis) throws IOException {
-        return appendFile(redis.settings("appenddirname", "appendfilename"));
+        return appendFile(redis.settings(List.of("appenddirname", "appendfilename")));
     }
 
     private static Path appendFile(Map<String, String> values) {

@@ -35,7 +35,7 @@ final class RedisTailRepair {
         try {
             for (int polls = 0; polls < MAX_POLLS && !server.waitFor(POLL); polls++) {
                 if (isListening(socket)) {
-                    var redis = new RedisClient(socket, () -> {});
+                    var redis = new RedisClient(socket, () -> {}, () -> 0);
                     repair(redis, owner);
                     return Optional.of(Path.of(redis.setting("dir")));
                 }

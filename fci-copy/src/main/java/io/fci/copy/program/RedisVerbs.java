@@ -29,9 +29,9 @@ final class RedisVerbs implements DriverVerbs {
     static final String ID_FILE = "fci.copy";
     /// Redis has no replica without a master, so a sealed copy has one that refuses every connection.
     private static final List<String> NOBODY = List.of("127.0.0.1", "1");
+    static final List<String> FOLLOW_NOBODY = List.of("REPLICAOF", NOBODY.getFirst(), NOBODY.getLast());
     private static final Pattern REPLICA = Pattern
             .compile("ip=([^,]+),port=[0-9]+,state=online,offset=([0-9]{1,18}),.*");
-    private static final long SETTINGS_MILLIS = 2_000;
 
     private final Path socket = Files.createTempDirectory("fci-redis").resolve("socket");
     private final RedisClient redis;
@@ -47,8 +47,9 @@ final class RedisVerbs implements DriverVerbs {
     private volatile boolean adopts;
     /// The server has to load its dump before an adoption. A clone only sets that file aside.
     private volatile boolean conversionDeferred;
-    private Optional<RedisSettings> settings = Optional.empty();
-    private long settingsAt;
+    private Optional<List<String>> overridden = Optional.empty();
+    /// Of the last status.
+    private volatile Map<String, String> lastInfo = Map.of();
     private final RedisBusyCheck busyCheck = new RedisBusyCheck(this::millis);
     private Optional<RedisConversion> conversion = Optional.empty();
     private Optional<Path> unloadedDump = Optional.empty();
@@ -60,7 +61,7 @@ final class RedisVerbs implements DriverVerbs {
     private volatile RedisFullSyncs fullSyncs = new RedisFullSyncs();
 
     RedisVerbs(String node, LongSupplier monotonicNanos, SharedSignals signals) throws IOException {
-        this.redis = new RedisClient(socket, () -> signals.requestSent = true);
+        this.redis = new RedisClient(socket, () -> signals.requestSent = true, monotonicNanos);
         this.monotonicNanos = monotonicNanos;
         this.node = node;
     }
@@ -114,19 +115,23 @@ final class RedisVerbs implements DriverVerbs {
         return busyCheck.run(this::report);
     }
 
+    /// Takes one round trip once the server has started.
     private Report report() throws IOException {
-        var info = redis.info();
+        var readings = redis.infoAndSettings(RedisSettings.NAMES);
+        var info = readings.info();
+        lastInfo = info;
         if ("1".equals(info.get("loading")) && !"1".equals(info.get("master_sync_in_progress"))) {
             throw new IOException("Redis is loading its data");
         }
         untestedVersion = RedisVersion.untested(info);
         connectionsExhausted = RedisSettings.hasMaxClients(info);
         configFile = Optional.ofNullable(info.get("config_file")).filter(file -> file.startsWith("/")).map(Path::of);
-        var line = DurableFile.read(idFile()).strip();
+        var place = Path.of(readings.settings().getOrDefault("dir", ""));
+        directory = Optional.of(place);
+        var line = DurableFile.read(place.resolve(ID_FILE)).strip();
         var dataId = line.startsWith(owner()) ? line.substring(owner().length()) : "";
         hasData = !dataId.isEmpty();
-        var current = settings(info);
-        var place = directory.orElseThrow();
+        var current = settings(readings.settings(), info);
         temporaryDump = Optional.of(place.resolve("temp-" + info.get("process_id") + ".rdb"));
         if (conversionDeferred && adopts) {
             positions = Optional.empty();
@@ -144,8 +149,7 @@ final class RedisVerbs implements DriverVerbs {
         if (conversion.isPresent()) {
             conversion.get().finish(info, millis());
             conversion = Optional.empty();
-            settings = Optional.empty();
-            positions.get().converted(info, settings(info));
+            positions.get().converted(info, settings(redis.settings(RedisSettings.NAMES), info));
             return report();
         }
         var position = positions.get().observe(info, current, !dataId.isEmpty(), millis());
@@ -171,7 +175,6 @@ final class RedisVerbs implements DriverVerbs {
                 new RedisFiles(redis).keepLoadedFiles();
             }
             conversion = needed;
-            settings = Optional.empty();
             throw needed.get().restart();
         } else if (!isNew && !hasPrimary && current.isPersistent() && !RedisFiles.hasKeys(info)
                 && recorded.checkedAgainst(AppendOnlyEnd.of(place, current))
@@ -181,14 +184,11 @@ final class RedisVerbs implements DriverVerbs {
         }
     }
 
-    private RedisSettings settings(Map<String, String> info) throws IOException {
-        if (settings.isEmpty() || millis() - settingsAt >= SETTINGS_MILLIS) {
-            settings = Optional.of(RedisSettings.of(redis, settings.isPresent()
-                    ? settings.get().overridden()
-                    : RedisSettings.overriddenIn(info.getOrDefault("config_file", ""))));
-            settingsAt = millis();
+    private RedisSettings settings(Map<String, String> values, Map<String, String> info) throws IOException {
+        if (overridden.isEmpty()) {
+            overridden = Optional.of(RedisSettings.overriddenIn(info.getOrDefault("config_file", "")));
         }
-        return settings.get();
+        return RedisSettings.of(values, overridden.get());
     }
 
     private static Map<String, Long> followers(Map<String, String> info) {
@@ -233,6 +233,11 @@ final class RedisVerbs implements DriverVerbs {
     }
 
     @Override
+    public boolean answersSlowly() {
+        return redis.answersSlowly();
+    }
+
+    @Override
     public Optional<Path> configFile() {
         return configFile;
     }
@@ -241,7 +246,7 @@ final class RedisVerbs implements DriverVerbs {
     public void adopt() throws IOException {
         var info = redis.info();
         if (Files.notExists(idFile()) && !RedisFiles.hasKeys(info)
-                && RedisSettings.of(redis, List.of()).isPersistent()) {
+                && RedisSettings.of(redis.settings(RedisSettings.NAMES), List.of()).isPersistent()) {
             new RedisUnloadedFiles(redis).requireNone(false);
         }
         DurableFile.write(idFile(), newIdLine());
@@ -254,7 +259,7 @@ final class RedisVerbs implements DriverVerbs {
     @Override
     public boolean follow(Optional<CopyGoal.Follow> primary) throws IOException {
         if (primary.isEmpty()) {
-            redis.call("REPLICAOF", NOBODY.getFirst(), NOBODY.getLast());
+            redis.pipeline(List.of(FOLLOW_NOBODY));
             fullSyncs = new RedisFullSyncs();
             return true;
         }
@@ -297,8 +302,7 @@ final class RedisVerbs implements DriverVerbs {
         conversionDeferred = false;
         // A new history makes it ask for all the data. No address leads here meanwhile.
         positions.orElseThrow().expectNothing();
-        redis.pipeline(
-                List.of(List.of("REPLICAOF", "NO", "ONE"), List.of("REPLICAOF", NOBODY.getFirst(), NOBODY.getLast())));
+        redis.pipeline(List.of(List.of("REPLICAOF", "NO", "ONE"), FOLLOW_NOBODY));
         follow(Optional.of(primary));
         files.awaitClone(progress, monotonicNanos, () -> {
             status();
@@ -312,19 +316,22 @@ final class RedisVerbs implements DriverVerbs {
         return clone.flatMap(RedisCloneProgress::problem);
     }
 
+    /// Synchronized, so that no other status comes between its two round trips.
     @Override
-    public void promote(long term) throws IOException {
+    public synchronized void promote(long term) throws IOException {
         // This records the ID of the last primary, if the server has only just adopted it.
         status();
-        positions.orElseThrow().expect(redis.info().getOrDefault("master_replid", ""), term, 0);
+        positions.orElseThrow().expect(lastInfo.getOrDefault("master_replid", ""), term, 0);
         redis.call("REPLICAOF", "NO", "ONE");
     }
 
     @Override
-    public void demote(BooleanSupplier handsOver) throws IOException, InterruptedException {
-        try (var _ = RedisWritePause.afterReplicasHaveCaughtUp(redis, handsOver, monotonicNanos)) {
-            follow(Optional.empty());
-        }
+    public synchronized void demote(BooleanSupplier handsOver) throws IOException, InterruptedException {
+        busyCheck.run(() -> {
+            new RedisDemotion(redis, monotonicNanos).run(lastInfo.getOrDefault("connected_slaves", "0"), handsOver);
+            return true;
+        });
+        fullSyncs = new RedisFullSyncs();
     }
 
     @Override

@@ -57,6 +57,8 @@ public final class VerbDriver implements CopyDriver {
     /// A shutdown can set this during a demotion. It stays set until the demotion ends, so that the restart of a
     /// standby does not shorten the wait.
     private volatile boolean handsOver;
+    /// What a demotion has read last. It stands in for the next status, which a slow server would delay.
+    private Optional<DriverVerbs.Report> finalReport = Optional.empty();
     private long faultlessAt;
     private OptionalLong idLostAt = OptionalLong.empty();
     private long retryAt;
@@ -114,7 +116,15 @@ public final class VerbDriver implements CopyDriver {
         var lead = identity.lead(goal);
         var task = goal.task() instanceof CopyGoal.Lead && lead.isEmpty() ? new CopyGoal.Seal() : goal.task();
         collect(task, now);
-        var report = status(now);
+        if (state instanceof VerbState.Demoting) {
+            // A status would take turns with the demotion. The daemon must not kill the copy if that needs longer.
+            signals.saving = handsOver || verbs.answersSlowly();
+            lostCommits.flush();
+            return IDLE_MILLIS;
+        }
+        // The demotion of a slow server does not wait for one more status.
+        boolean hurries = state.isPromoted() && lead.isEmpty() && running.isEmpty() && verbs.answersSlowly();
+        var report = hurries ? Optional.<DriverVerbs.Report>empty() : status(now);
         if (report.isPresent()) {
             observe(report.get(), task);
             task = lostCommits.restrict(goal, task, identity.dataId(), verbs.directory(), report.get().offset());
@@ -149,7 +159,8 @@ public final class VerbDriver implements CopyDriver {
     /// A server that is starting or being rebuilt need not answer.
     private Optional<DriverVerbs.Report> status(long now) throws IOException, InterruptedException, CopyFailure {
         try {
-            var report = verbs.status();
+            var report = finalReport.isPresent() ? finalReport.get() : verbs.status();
+            finalReport = Optional.empty();
             if (state instanceof VerbState.Starting) {
                 state = new VerbState.Standby();
             }
@@ -203,6 +214,8 @@ public final class VerbDriver implements CopyDriver {
         running = Optional.empty();
         if (state instanceof VerbState.Rebuilding) {
             state = new VerbState.Standby();
+        } else if (state instanceof VerbState.Demoting) {
+            signals.saving = false;
         }
     }
 
@@ -308,39 +321,31 @@ public final class VerbDriver implements CopyDriver {
     private Optional<Callable<Runnable>> demote(boolean asynchronous) {
         long ending = term;
         state = new VerbState.Demoting();
+        phase = CopyPhase.Primary.CHANGING;
         achieved = Optional.empty();
         return Optional.of(() -> {
-            demoteOrStop();
-            var reached = asynchronous
-                    ? Optional.of(finalPosition(ending, verbs.status()))
-                    : Optional.<FinalPosition>empty();
+            var report = demoteOrStop(asynchronous);
             return () -> {
                 state = new VerbState.Standby();
                 identity = identity.withNewRun();
-                end = reached;
+                end = report.map(last -> finalPosition(ending, last));
+                finalReport = report;
             };
         });
     }
 
     /// A kill would lose what the server has not saved.
-    private void demoteOrStop() throws IOException, InterruptedException {
-        signals.saving = handsOver;
+    ///
+    /// @return the final report of an asynchronous copy
+    private Optional<DriverVerbs.Report> demoteOrStop(boolean asynchronous) throws IOException, InterruptedException {
         try {
-            verbs.demote(this::waitsForHandover);
+            verbs.demote(() -> handsOver);
+            return asynchronous ? Optional.of(verbs.status()) : Optional.empty();
         } catch (ServerRefusal e) {
             System.err.println("fci-copy: stopping a primary that refuses its demotion: " + e.getMessage());
             terminate();
             throw e;
-        } finally {
-            signals.saving = false;
         }
-    }
-
-    /// Also tells the daemon not to kill the copy, because a handover may outlast the daemon's timeout.
-    private boolean waitsForHandover() {
-        boolean waits = handsOver;
-        signals.saving = waits;
-        return waits;
     }
 
     private static FinalPosition finalPosition(long term, DriverVerbs.Report report) {

@@ -70,8 +70,10 @@ class RedisRefusalTest {
     /// that is silent for the sum of a step's requests.
     @Test
     void theCopyKeepsReportingWhileEachAnswerIsSlow() throws Exception {
-        group.set(n1, "enable-debug-command yes");
+        // Its stop then takes several requests, all of them slow.
+        group.set(n1, "enable-debug-command yes", "save \"\"");
         group.start(n1, "key");
+        group.call(n1, "ACL", "SETUSER", "default", "-client|kill");
         // With two clients, one always has a command waiting.
         var other = new BackgroundJob<>(() -> group.call(n1, "-r", "-1", "DEBUG", "SLEEP", "1"), () -> {});
         try {
@@ -81,7 +83,8 @@ class RedisRefusalTest {
                 group.call(n1, "-r", "3", "DEBUG", "SLEEP", "1");
                 assertThat(n1.statuses()).hasSizeGreaterThan(before).allMatch(each -> each.trouble().isEmpty());
             }
-            assertThat(n1.statuses()).as("what extends the time for a demotion").anyMatch(CopyStatus::saving);
+            n1.stop();
+            assertThat(n1.statuses()).as("what extends the time for a stop").anyMatch(CopyStatus::saving);
         } finally {
             other.cancel();
             n1.crash();
