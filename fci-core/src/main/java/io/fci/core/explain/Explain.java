@@ -431,18 +431,21 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
                             case MANUAL -> " once an operator has confirmed that " + owner + " is down";
                         } + group.spec().requiredGroups().stream().map(name -> ", provided that " + name + " is online")
                                 .collect(Collectors.joining())
-                        + promotionConditions(state, group)
-                        + (CopyStates.keepsLastWrites(state, group) && CopyStates.isCatchingUp(state, group, n)
-                                ? ", and the writes that it lacks are lost"
-                                : ""))
+                        + promotionConditions(state, group, order))
                 .orElse("no node can take over");
     }
 
-    private static String promotionConditions(State state, Group group) {
+    private static String promotionConditions(State state, Group group, List<NodeName> order) {
         boolean doubtful = Switchover.requiredAfterOwnerLoss(group).isPresent()
                 || MemberOffers.waitsAfterOwnerLoss(state, group);
         var rivals = MemberOffers.pausedRivals(state, group);
+        boolean asynchronous = CopyStates.keepsLastWrites(state, group);
+        var stale = Placement.afterOwnerLoss(state, group).stream()
+                .filter(node -> asynchronous && !order.contains(node)).toList();
+        boolean lossy = !doubtful && asynchronous && CopyStates.isCatchingUp(state, group, order.getFirst());
         var lastWrites = (doubtful ? ", provided that its copy is known to have the last writes" : "")
+                + (lossy ? ", without the writes that it lacks" : "")
+                + (stale.isEmpty() ? "" : ", unless " + Majority.list(stale, "or") + " has caught up by then")
                 + (rivals.isEmpty()
                         ? ""
                         : ", unless " + Majority.list(rivals, "or") + " (closed to new groups) has more data");
