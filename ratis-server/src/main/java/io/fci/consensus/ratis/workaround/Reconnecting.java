@@ -81,7 +81,13 @@ public final class Reconnecting implements Runnable {
     public void run() {
         var peers = peers();
         watched.keySet().retainAll(peers);
-        followerRuns.keySet().removeIf(peer -> !peers.contains(peer) || !isOtherFollower(peer));
+        for (var peer : Set.copyOf(followerRuns.keySet())) {
+            if (!peers.contains(peer) || !isOtherFollower(peer)) {
+                followerRuns.remove(peer);
+                // An election gets the first, quick replacement.
+                unanswered.remove(peer);
+            }
+        }
         peers.forEach(peer -> {
             var door = followRoute(peer).door();
             if (!needed(peer)) {
