@@ -57,6 +57,8 @@ public final class VerbDriver implements CopyDriver {
     /// A shutdown can set this during a demotion. It stays set until the demotion ends, so that the restart of a
     /// standby does not shorten the wait.
     private volatile boolean handsOver;
+    /// Of the current demotion. Its final status reads the volume without a timeout, so a handover must not extend that.
+    private volatile boolean demoted;
     /// What a demotion has read last. It stands in for the next status, which a slow server would delay.
     private Optional<DriverVerbs.Report> finalReport = Optional.empty();
     private long faultlessAt;
@@ -118,7 +120,7 @@ public final class VerbDriver implements CopyDriver {
         collect(task, now);
         if (state instanceof VerbState.Demoting) {
             // A status would take turns with the demotion. The daemon must not kill the copy if that needs longer.
-            signals.saving = handsOver || verbs.answersSlowly();
+            signals.saving = (handsOver && !demoted) || verbs.answersSlowly();
             lostCommits.flush();
             return IDLE_MILLIS;
         }
@@ -321,6 +323,7 @@ public final class VerbDriver implements CopyDriver {
     private Optional<Callable<Runnable>> demote(boolean asynchronous) {
         long ending = term;
         state = new VerbState.Demoting();
+        demoted = false;
         phase = CopyPhase.Primary.CHANGING;
         achieved = Optional.empty();
         return Optional.of(() -> {
@@ -340,10 +343,12 @@ public final class VerbDriver implements CopyDriver {
     private Optional<DriverVerbs.Report> demoteOrStop(boolean asynchronous) throws IOException, InterruptedException {
         try {
             verbs.demote(() -> handsOver);
+            demoted = true;
             return asynchronous ? Optional.of(verbs.status()) : Optional.empty();
         } catch (ServerRefusal e) {
             System.err.println("fci-copy: stopping a primary that refuses its demotion: " + e.getMessage());
-            terminate();
+            // A busy server begins its save only after its command, and after a wait for its replicas.
+            terminate(0);
             throw e;
         }
     }
@@ -420,15 +425,17 @@ public final class VerbDriver implements CopyDriver {
                 System.err.println("fci-copy: the last position is unknown: " + e.getMessage());
             }
         }
-        terminate();
+        terminate(STALLED_SAVE_TICKS);
     }
 
     /// The daemon kills the server when its time is over, unless its save makes progress.
-    private void terminate() throws InterruptedException {
+    ///
+    /// @param initialIdleTicks how long the save counts as stalled before it has begun
+    private void terminate(int initialIdleTicks) throws InterruptedException {
         terminating = true;
         server.handle().destroy();
         long saved = verbs.savedBytes();
-        for (int idleTicks = STALLED_SAVE_TICKS; !server.awaitExit(SAVE_TICK_MILLIS); idleTicks++) {
+        for (int idleTicks = initialIdleTicks; !server.awaitExit(SAVE_TICK_MILLIS); idleTicks++) {
             long bytes = verbs.savedBytes();
             idleTicks = bytes > saved ? 0 : idleTicks;
             saved = bytes;
