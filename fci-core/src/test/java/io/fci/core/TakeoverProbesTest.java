@@ -62,6 +62,26 @@ class TakeoverProbesTest extends ProbeFixture {
     }
 
     @Test
+    void aFindingNamesTheProcessThatRunsNowWithoutAnotherEvent() {
+        start(PROCESS);
+        report(GROUP, C, stray(10));
+        var schedule = new ProbeSchedule(C);
+        var round = schedule.onDemand(state, GROUP).orElseThrow();
+        assertThat(schedule.report(state, round, stray(11), Sorted.empty(), Sorted.empty())).isEmpty();
+        assertThat(schedule.report(state, round, stray(12), Sorted.empty(), Sorted.empty())).isEmpty();
+
+        var report = schedule.report(state, round, stray(12), Sorted.empty(), Sorted.empty()).orElseThrow();
+        var applied = Entries.apply(state, now, report);
+
+        assertThat(applied.state().groups().get(GROUP).probes().findingsOf(C)).isEqualTo(stray(12));
+        assertThat(applied.events()).isEmpty();
+    }
+
+    private static List<ProbeFinding> stray(int pid) {
+        return List.of(new ProbeFinding(RESOURCE, ProbeFinding.Kind.ACTIVE, "runs process " + pid));
+    }
+
+    @Test
     void aGroupWithAProbeProgramAlsoWaitsForItsNewOwner() {
         start(AGENT);
         loseOwner();

@@ -202,11 +202,11 @@ public final class ProbeResults {
                         node) == (finding.kind() == ProbeFinding.Kind.UNCONTAINED)
                         || (finding.kind() == ProbeFinding.Kind.ACTIVE && Feature.LISTENER_FINGERPRINTS.isIn(state)
                                 && isWatchedOn(group, finding.resource(), node)))
-                .map(finding -> classify(group, node, finding)).sorted(order)
+                .map(finding -> classify(state, group, node, finding)).sorted(order)
                 .limit(ProbeFinding.MAX_PER_NODE).toList();
     }
 
-    private static ProbeFinding classify(Group group, NodeName node, ProbeFinding finding) {
+    private static ProbeFinding classify(State state, Group group, NodeName node, ProbeFinding finding) {
         var previous = group.probes().findingsOf(node).stream()
                 .filter(each -> each.resource().equals(finding.resource())).findFirst();
         // A former owner has verified its own stop. Its probe often fails for the reason for which the group left it.
@@ -216,8 +216,7 @@ public final class ProbeResults {
         var kind = finding.kind() == ProbeFinding.Kind.UNKNOWN && !unproven
                 ? ProbeFinding.Kind.PROBE_FAILED
                 : finding.kind();
-        // Messages may contain timestamps or process ids, and only a change of kind deserves a log entry.
-        return previous.filter(each -> each.kind() == kind)
+        return previous.filter(each -> each.kind() == kind && !Feature.CURRENT_FINDINGS.isIn(state))
                 .orElseGet(() -> ProbeFinding.of(finding.resource(), kind, finding.message()));
     }
 }

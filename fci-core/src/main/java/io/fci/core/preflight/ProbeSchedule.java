@@ -30,6 +30,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Decides when this node probes each group that should be online, and which results it reports. Not thread-safe.
@@ -61,6 +62,8 @@ public final class ProbeSchedule {
     private final SortedSet<GroupName> runningEarly = new TreeSet<>();
     /// The running rounds that have found something.
     private final SortedSet<GroupName> withFindings = new TreeSet<>();
+    /// What the last round of each group has found, if anything.
+    private final SortedMap<GroupName, List<ProbeFinding>> lastFindings = new TreeMap<>();
     private final SortedSet<GroupName> running = new TreeSet<>();
     /// A stop action is tried once, so that one that does not help leaves the resource to the operator.
     private final SortedMap<GroupName, SortedSet<ResourceName>> stopped = new TreeMap<>();
@@ -202,20 +205,31 @@ public final class ProbeSchedule {
             SortedMap<ResourceName, String> fingerprints, SortedMap<ResourceName, List<String>> listeners) {
         round.leftovers().forEach(
                 spec -> stopped.computeIfAbsent(round.group().name(), _ -> new TreeSet<>()).add(spec.name()));
+        boolean repeated = findings.equals(lastFindings.remove(round.group().name()));
         if (!findings.isEmpty()) {
             withFindings.add(round.group().name());
+            lastFindings.put(round.group().name(), List.copyOf(findings));
         }
         return state.group(round.group().name())
                 // The cluster would refuse a round that began before the request.
                 .filter(group -> group.probes().requests().getOrDefault(self, 0L) <= round.revision())
                 .filter(group -> group.probes().requests().containsKey(self)
-                        || !ProbeResults.toStore(state, group, self, findings).equals(group.probes().findingsOf(self))
+                        || isNew(ProbeResults.toStore(state, group, self, findings), group, repeated)
                         || !group.probes().listeners().entrySet().containsAll(listeners.entrySet())
                         || fingerprints.entrySet().stream().anyMatch(
                                 each -> !group.probes().fingerprintsOf(each.getKey()).contains(each.getValue())))
                 .map(group -> new Command.ReportProbes(self, round.incarnation(),
                         Optional.of(new Command.ProbeResult(group.name(), round.revision(), findings, fingerprints,
                                 listeners))));
+    }
+
+    /// A message that changes with every round, as by a timestamp, is not worth a log entry each time.
+    private boolean isNew(List<ProbeFinding> found, Group group, boolean repeated) {
+        var stored = group.probes().findingsOf(self);
+        return repeated
+                ? !found.equals(stored)
+                : found.size() != stored.size()
+                        || IntStream.range(0, found.size()).anyMatch(i -> !found.get(i).isSameProblem(stored.get(i)));
     }
 
     /// The command that saves the next owner the wait for this node, after an early round without findings. Losing it
@@ -290,6 +304,7 @@ public final class ProbeSchedule {
                     });
         }
         early.retainAll(slots.keySet());
+        lastFindings.keySet().retainAll(slots.keySet());
         probeEarly(changed.stream().flatMap(name -> state.group(name).stream()).filter(ProbeSchedule::isLeaving)
                 .filter(group -> Optional.ofNullable(seen.get(group.name())).filter(ProbeSchedule::isLeaving)
                         .isEmpty()));

@@ -74,7 +74,9 @@ public final class ProbeRules {
             return;
         }
         var after = ProbeResults.toStore(turn.state(), group, node, result.findings());
-        var added = after.stream().filter(finding -> !before.contains(finding)).toList();
+        var added = after.stream().filter(finding -> Feature.CURRENT_FINDINGS.isIn(turn.state())
+                ? before.stream().noneMatch(finding::isSameProblem)
+                : !before.contains(finding)).toList();
         var probes = withFingerprints(group, node, result).withResult(node, after);
         if (!probes.holdsAny() && added.stream().anyMatch(finding -> finding.kind() == ProbeFinding.Kind.ACTIVE
                 && ProbeResults.runsProgram(group, finding.resource()))) {

@@ -234,7 +234,9 @@ public enum Feature {
     /// The rolling update of a group on every node stays on its first node for longer.
     WATCHED_ROLLOUTS(6),
     /// Events name their author, operations that continue a request name its initiator, and a backup is an event.
-    AUTHORS(6);
+    AUTHORS(6),
+    /// A [ProbeFinding] takes the message of the last report, which may name another process.
+    CURRENT_FINDINGS(6);
 
     /// Of the rules of the first release.
     public static final int FIRST = 1;

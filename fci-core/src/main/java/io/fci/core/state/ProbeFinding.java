@@ -30,6 +30,11 @@ public record ProbeFinding(ResourceName resource, Kind kind, String message) {
                 message.substring(0, Character.isLowSurrogate(message.charAt(end)) ? end - 1 : end) + "...");
     }
 
+    /// Whether the two differ at most in their messages.
+    public boolean isSameProblem(ProbeFinding other) {
+        return resource.equals(other.resource) && kind == other.kind;
+    }
+
     public boolean blocksStart() {
         return kind == Kind.ACTIVE || kind == Kind.UNKNOWN;
     }
