@@ -57,7 +57,7 @@ public final class VerbDriver implements CopyDriver {
     /// A shutdown can set this during a demotion. It stays set until the demotion ends, so that the restart of a
     /// standby does not shorten the wait.
     private volatile boolean handsOver;
-    /// Of the current demotion. Its final status reads the volume without a timeout, so a handover must not extend that.
+    /// Of the current demotion. Its final status can hang on the volume, and a handover must not extend that wait.
     private volatile boolean demoted;
     /// What a demotion has read last. It stands in for the next status, which a slow server would delay.
     private Optional<DriverVerbs.Report> finalReport = Optional.empty();

@@ -67,9 +67,9 @@ public final class PrimaryChoice {
                 && CopyStates.report(state, group, node).filter(each -> each.details().backlogBytes() > 0).isPresent();
     }
 
-    /// Those of `nodes` that are expected to be the [#winner]: an impaired synchronous copy loses to any other, whatever
-    /// its data. So does one with a replay backlog among the rest. An asynchronous copy that is catching up wins only if
-    /// it turns out to have as much data.
+    /// Those of `nodes` that are expected to be the [#winner]: an impaired synchronous copy loses to any other,
+    /// whatever its data. So does one with a replay backlog among the rest. An asynchronous copy that is catching up
+    /// wins only if it turns out to have as much data.
     public static List<NodeName> contenders(State state, Group group, List<NodeName> nodes) {
         if (group.spec().role().isEmpty()) {
             return nodes;
