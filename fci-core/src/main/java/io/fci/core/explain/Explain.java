@@ -442,9 +442,12 @@ public record Explain(String headline, List<Candidate> candidates, String next, 
         boolean asynchronous = CopyStates.keepsLastWrites(state, group);
         var stale = Placement.afterOwnerLoss(state, group).stream()
                 .filter(node -> asynchronous && !order.contains(node)).toList();
-        boolean lossy = !doubtful && asynchronous && CopyStates.isCatchingUp(state, group, order.getFirst());
+        // A wait for other copies does not bring back the owner's writes.
+        boolean awaitsOwner = Switchover.requiredAfterOwnerLoss(group).isPresent()
+                || (doubtful && group.replication().copy(group.ownerName().orElseThrow()).isPersistent());
+        boolean lossy = !awaitsOwner && asynchronous && CopyStates.isCatchingUp(state, group, order.getFirst());
         var lastWrites = (doubtful ? ", provided that its copy is known to have the last writes" : "")
-                + (lossy ? ", without the writes that it lacks" : "")
+                + (!lossy ? "" : doubtful ? ", or else without them" : ", without the writes that it lacks")
                 + (stale.isEmpty() ? "" : ", unless " + Majority.list(stale, "or") + " has caught up by then")
                 + (rivals.isEmpty()
                         ? ""
