@@ -58,7 +58,7 @@ public final class LocalConnection implements AutoCloseable {
         }
         var bytes = new byte[count];
         for (int done = 0; done < count;) {
-            fill();
+            awaitInput();
             int part = Math.min(count - done, input.remaining());
             input.get(bytes, done, part);
             done += part;
@@ -69,7 +69,7 @@ public final class LocalConnection implements AutoCloseable {
     /// Without its end.
     public String readLine() throws IOException {
         var line = new StringBuilder();
-        for (fill(); line.length() < MAX_MESSAGE_BYTES; fill()) {
+        for (awaitInput(); line.length() < MAX_MESSAGE_BYTES; awaitInput()) {
             char next = (char) (input.get() & 0xff);
             if (next == '\n') {
                 return line.toString().stripTrailing();
@@ -79,7 +79,8 @@ public final class LocalConnection implements AutoCloseable {
         throw new IOException("the server sent a line that is too long");
     }
 
-    private void fill() throws IOException {
+    /// Consumes nothing, so it can be repeated after a timeout.
+    public void awaitInput() throws IOException {
         while (!input.hasRemaining()) {
             await(SelectionKey.OP_READ);
             int count = channel.read(input.clear());

@@ -78,6 +78,9 @@ interface DriverVerbs {
         return false;
     }
 
+    /// Lets requests wait longer for a server that is busy, during which it [#answersSlowly].
+    default void waitWhileBusy(boolean waits) {}
+
     /// The server's configuration file as of the last [#status], if the driver knows it.
     default Optional<Path> configFile() {
         return Optional.empty();

@@ -43,11 +43,9 @@ final class RedisBusyCheck {
         try {
             return request.send();
         } catch (RedisClient.Refused e) {
-            throw e.code.equals("BUSY") ? busy(since, e) : e;
+            throw e.isBusy() ? busy(since, e) : e;
         } catch (LocalConnection.NoResponse e) {
-            throw before >= 0 && cpuTicks() - before >= MIN_TICKS
-                    ? busy(since, new ServerRefusal("Redis is busy with a long command"))
-                    : e;
+            throw hasWorkedSince(before) ? busy(since, new ServerRefusal("Redis is busy with a long command")) : e;
         }
     }
 
@@ -58,8 +56,12 @@ final class RedisBusyCheck {
                 : refusal;
     }
 
+    boolean hasWorkedSince(long cpuTicks) throws IOException {
+        return cpuTicks >= 0 && cpuTicks() - cpuTicks >= MIN_TICKS;
+    }
+
     /// Negative if unknown.
-    private long cpuTicks() throws IOException {
+    long cpuTicks() throws IOException {
         var stat = mainThread.isPresent() ? DurableFile.read(mainThread.get()) : "";
         return Stream.of(stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1)).skip(FIRST_TIME_FIELD)
                 .limit(2).mapToLong(Long::parseLong).reduce(Long::sum).orElse(-1);

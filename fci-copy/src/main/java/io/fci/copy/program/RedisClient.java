@@ -30,6 +30,7 @@ final class RedisClient {
     private static final Duration SLOW_ANSWER = Duration.ofMillis(500);
     /// A request may slip in between two slow commands, so one quick answer proves nothing.
     private static final Duration SLOW_PERIOD = Duration.ofSeconds(10);
+    private static final Duration MAX_BUSY_WAIT = Duration.ofSeconds(30);
     /// The variable of `redis-cli`.
     private static final Optional<String> PASSWORD = Optional.ofNullable(System.getenv("REDISCLI_AUTH"));
 
@@ -39,6 +40,7 @@ final class RedisClient {
     private @Nullable LocalConnection kept;
     private volatile boolean needsPassword;
     private volatile OptionalLong slowAtNanos = OptionalLong.empty();
+    private volatile Optional<RedisBusyCheck> patience = Optional.empty();
 
     /// An error reply.
     static final class Refused extends ServerRefusal {
@@ -49,6 +51,11 @@ final class RedisClient {
             super("Redis: " + line
                     + (line.startsWith("-NOAUTH") ? " Set REDISCLI_AUTH in the server's environment." : ""));
             this.code = line.substring(1).split(" ", 2)[0];
+        }
+
+        /// A script has run for longer than `busy-reply-threshold`.
+        boolean isBusy() {
+            return code.equals("BUSY");
         }
     }
 
@@ -72,6 +79,11 @@ final class RedisClient {
         this.socket = socket;
         this.onRequest = onRequest;
         this.monotonicNanos = monotonicNanos;
+    }
+
+    /// With a check, a request outlasts its timeout while the server is busy, for up to [#MAX_BUSY_WAIT] per reply.
+    void waitWhileBusy(Optional<RedisBusyCheck> check) {
+        patience = check;
     }
 
     /// Whether the server has lately kept a request waiting.
@@ -189,8 +201,26 @@ final class RedisClient {
         }
     }
 
-    /// Reads every reply, so that the connection stays usable after a refusal.
     private List<Reply> exchange(LocalConnection connection, List<List<String>> commands) throws IOException {
+        long began = monotonicNanos.getAsLong();
+        var replies = exchangeOnce(connection, commands);
+        // Without a pause, because only a request that is waiting when a script ends gets in before the next one.
+        while (replies.stream().allMatch(reply -> reply.refusal().filter(Refused::isBusy).isPresent())
+                && keepsWaiting(began)) {
+            replies = exchangeOnce(connection, commands);
+        }
+        return replies;
+    }
+
+    /// The server is known to be busy.
+    private boolean keepsWaiting(long began) {
+        long now = monotonicNanos.getAsLong();
+        slowAtNanos = OptionalLong.of(now);
+        return patience.isPresent() && now - began < MAX_BUSY_WAIT.toNanos();
+    }
+
+    /// Reads every reply, so that the connection stays usable after a refusal.
+    private List<Reply> exchangeOnce(LocalConnection connection, List<List<String>> commands) throws IOException {
         onRequest.run();
         var request = new StringBuilder();
         for (var command : commands) {
@@ -228,7 +258,25 @@ final class RedisClient {
         return replies;
     }
 
-    private static Reply reply(LocalConnection connection) throws IOException {
+    private void awaitBusyServer(LocalConnection connection, RedisBusyCheck check) throws IOException {
+        long began = monotonicNanos.getAsLong();
+        while (true) {
+            long ticks = check.cpuTicks();
+            try {
+                connection.awaitInput();
+                return;
+            } catch (LocalConnection.NoResponse e) {
+                if (!check.hasWorkedSince(ticks) || !keepsWaiting(began)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Reply reply(LocalConnection connection) throws IOException {
+        if (patience.orElse(null) instanceof RedisBusyCheck check) {
+            awaitBusyServer(connection, check);
+        }
         try {
             return new Reply(read(connection), Optional.empty());
         } catch (Refused e) {

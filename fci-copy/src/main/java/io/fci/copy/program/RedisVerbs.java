@@ -326,6 +326,11 @@ final class RedisVerbs implements DriverVerbs {
     }
 
     @Override
+    public void waitWhileBusy(boolean waits) {
+        redis.waitWhileBusy(Optional.of(busyCheck).filter(_ -> waits));
+    }
+
+    @Override
     public synchronized void demote(BooleanSupplier handsOver) throws IOException, InterruptedException {
         busyCheck.run(() -> {
             new RedisDemotion(redis, monotonicNanos).run(lastInfo.getOrDefault("connected_slaves", "0"), handsOver);

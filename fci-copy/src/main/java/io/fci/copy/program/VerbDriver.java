@@ -341,6 +341,8 @@ public final class VerbDriver implements CopyDriver {
     ///
     /// @return the final report of an asynchronous copy
     private Optional<DriverVerbs.Report> demoteOrStop(boolean asynchronous) throws IOException, InterruptedException {
+        // After a stop, the group would wait until the server has restarted, and answers despite its clients.
+        verbs.waitWhileBusy(true);
         try {
             verbs.demote(() -> handsOver);
             demoted = true;
@@ -350,6 +352,8 @@ public final class VerbDriver implements CopyDriver {
             // A busy server begins its save only after its command, and after a wait for its replicas.
             terminate(0);
             throw e;
+        } finally {
+            verbs.waitWhileBusy(false);
         }
     }
 

@@ -7,6 +7,8 @@ import io.fci.copy.driver.BackgroundJob;
 import io.fci.copy.testing.Await;
 import io.fci.core.replication.CopyGoal;
 import io.fci.core.replication.CopyStatus;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +45,7 @@ class RedisSlowServerTest extends RedisFixture {
     }
 
     /// The names of the commands that the server has run, oldest first.
-    private List<String> commands() throws Exception {
+    private List<String> commands() throws IOException, InterruptedException {
         return group.call(n1, "SLOWLOG", "GET", "-1").lines().map(line -> line.toLowerCase(Locale.ROOT))
                 .filter(List.of(BLOCKED, "info", "config", "publish", "pause", "replicaof")::contains).toList()
                 .reversed();
@@ -88,16 +90,31 @@ class RedisSlowServerTest extends RedisFixture {
         assertThat(group.info(n1, "sync_partial_ok")).as("reconnections of the standby").isEqualTo("0");
     }
 
+    /// The server is silent for longer than the timeouts of a status and of the demotion, and then replies `BUSY`.
+    @Test
+    void aDemotionOutlastsALongScript() throws Exception {
+        group.set(n1, "lua-time-limit 17000");
+        group.start(n1, "key");
+        clients.add(new BackgroundJob<>(() -> group.call(n1, "EVAL", "while true do end", "0"), () -> {}));
+        n1.await("is busy", status -> status.details().note().contains("long command"));
+        n1.order(new CopyGoal.Seal());
+        group.call(n1, "SCRIPT", "KILL");
+
+        assertThat(n1.await("is demoted", status -> status.phase() == STANDBY).details().end()).isPresent();
+        assertThat(n1.log()).doesNotContain("SIGTERM");
+    }
+
     /// A kill would lose the unsaved writes.
     @Test
-    void aPrimaryThatIsTooBusyForItsDemotionIsAskedToSave() throws Exception {
+    void aPrimaryThatIsTooBusyForItsDemotionIsAskedToSave() throws Throwable {
         group.set(n1, "lua-time-limit 3600000");
         group.start(n1, "key");
         clients.add(new BackgroundJob<>(() -> group.call(n1, "EVAL", "while true do end", "0"), () -> {}));
         try {
             n1.await("is busy", status -> status.details().note().contains("long command"));
             n1.order(new CopyGoal.Seal());
-            Await.until("the server has got SIGTERM", () -> n1.log().contains("Received SIGTERM"));
+            Await.withLimit(Await.LIMIT.plus(Duration.ofSeconds(30)),
+                    () -> Await.until("the server has got SIGTERM", () -> n1.log().contains("Received SIGTERM")));
         } finally {
             n1.crash();
         }
